@@ -109,6 +109,7 @@ kafka_sources(kafka_cli_parts GROUP commands
   session/confirmation.cpp
   session/live_view.cpp
   session/registry_session.cpp
+  session/retention_rule.cpp
   session/retention_watch.cpp
   session/topic_choice.cpp
   session/topic_offsets.cpp

@@ -54,6 +54,8 @@ void check(const produce_options& options) {
   exclude(options.keep_partition && options.partition, "--keep-partition and -p");
   if (options.keep_partition && !options.json && !options.csv)
     throw usage_error("--keep-partition requires --json or --csv");
+  if (options.uses_current_time && !options.json && !options.csv)
+    throw usage_error("--current-time requires --json or --csv");
   if (options.topic.empty()) throw usage_error("produce requires a topic name");
 }
 
@@ -182,7 +184,7 @@ class production {
         to_(options.is_restore ? client::tool_producer::for_copies(config_)
                                : client::tool_producer::for_input(config_)),
         window_(config_.delivery_timeout),
-        retention_(options.cluster, options.topic, config_.compression, work.interrupted),
+        retention_(options.cluster, options.topic, config_, work.interrupted),
         watch_(options.cluster, warnings_, watched()) {
     work.interrupted.set_last_words([this] { return "produce: interrupted: " + counts(); });
   }
@@ -347,8 +349,10 @@ class production {
     const interrupts::guard waking(work_.interrupted, [this] { give_up_waiting(); });
     try {
       send_records(input, meter);
+    } catch (const refused_timestamp& wrong) {
+      complaint_ = input.place_of(wrong.opaque) + ": " + wrong.what();
     } catch (const error& failure) {
-      // A signal ends a wait for the schema registry in this way.
+      // A signal ends a wait for the schema registry, or for the topic's settings, in this way.
       if (failure != client_errc::closed) complaint_ = failure.what();
     } catch (const std::exception& wrong) {
       complaint_ = wrong.what();
@@ -368,6 +372,7 @@ class production {
   }
 
   void send_records(record_input& input, progress_meter& meter) {
+    if (!options_.is_restore && input.has_timestamps() && input.can_rewind()) preview(input);
     std::optional<rate_limit> limit;
     if (options_.rate) limit.emplace(*options_.rate, std::chrono::steady_clock::now());
     std::string_view topic = options_.topic;
@@ -389,9 +394,15 @@ class production {
       }
       if (options_.omits && options_.omits(*record)) continue;
       if (limit && !wait_for_turn(*limit, input, meter)) return;
-      const bool is_old = !options_.is_restore && retention_.is_due(record->timestamp);
-      if (is_old && !flush()) return;
-      const bool creates_topic = is_old && !keep(*record, input);
+      bool creates_topic = false;
+      if (!options_.is_restore && retention_.is_due(record->timestamp)) {
+        old_record_ = *record;
+        record = &old_record_;
+        if (!retention_.admit(old_record_)) {
+          if (!flush()) return;
+          creates_topic = !retention_.check(old_record_, count_.delivered());
+        }
+      }
       if (!send(*record)) {
         note_failure(input, record->opaque);
         return;
@@ -400,18 +411,24 @@ class production {
       accepted_bytes_ = input.line_bytes();
       // Only for some records, because reading the clock takes time.
       if (accepted_.fetch_add(1, std::memory_order_relaxed) % 1024 == 0) update_progress(input, meter);
-      if (creates_topic && (!flush() || !keep(*record, input))) return;
+      if (creates_topic && (!flush() || !retention_.check(old_record_, count_.delivered()))) return;
     }
   }
 
-  /// See retention_watch::keep.
-  bool keep(const message& record, const record_input& input) {
-    try {
-      return retention_.keep(record.timestamp, count_.delivered());
-    } catch (const std::exception& wrong) {
-      if (work_.interrupted) throw error(client_errc::closed);
-      throw std::runtime_error(input.place_of(record.opaque) + ": " + wrong.what());
-    }
+  /// Reads the files ahead, so that an old record is refused before any other is sent.
+  void preview(record_input& input) {
+    bool has_record = false;
+    retention_.preview([&]() -> const message* {
+      try {
+        const message* record = input.next();
+        has_record = true;
+        return record;
+      } catch (const std::runtime_error&) {
+        if (!has_record) throw;
+        return nullptr;  // the records before an invalid line are sent first
+      }
+    });
+    input.rewind();
   }
 
   /// The producer counts a response's throttle time before it reports the outcomes, so `finished` is read first.
@@ -622,6 +639,8 @@ class production {
   std::atomic<bool> sending_{false};
   const std::unique_ptr<value_program> encoder_;
   message encoded_;
+  /// The last record with an old timestamp, for which `retention_` may choose the partition.
+  message old_record_;
   const producer_config config_;
   producer to_;
   send_window window_;

@@ -155,6 +155,8 @@ void declare_produce(command_set& program) {
                "required; key, headers, timestamp and partition are optional. Write null as \\N.");
   produce.flag("--keep-partition", options->keep_partition,
                "Send each record to the partition given in the JSON or CSV input");
+  produce.flag("--current-time", options->uses_current_time,
+               "Send records with the current time instead of the timestamps in the JSON or CSV input");
   produce.add("--encode-with", options->encoder,
               "Encode non-null values with this program. The program reads each value from standard input and writes "
               "the encoded value to standard output, both prefixed with a 4-byte big-endian length.");

@@ -39,6 +39,8 @@ struct produce_options {
   bool csv = false;
   /// Records go to the partition that their JSON or CSV names.
   bool keep_partition = false;
+  /// The timestamps of JSON and CSV are ignored.
+  bool uses_current_time = false;
   /// The program that turns values into what is sent; see value_program.
   std::optional<std::string> encoder;
   /// Records per second.

@@ -92,6 +92,7 @@ const message& line_records::take(const json_record& read) {
   record_.headers = headers_;
   // The producer of a restore would write a missing timestamp as -1.
   record_.timestamp = read.has_timestamp || !options_.is_restore ? read.timestamp : wall_clock_now();
+  if (options_.uses_current_time) record_.timestamp = -1;
   highest_partition_ = std::max(highest_partition_, read.partition.value_or(-1));
   record_.partition = options_.keep_partition ? read.partition : options_.partition;
   if (options_.csv) {
@@ -179,6 +180,17 @@ const message* record_input::next() {
     if (interrupted_.waiting_ended()) break;
   }
   return nullptr;
+}
+
+bool record_input::can_rewind() const {
+  return bytes_total_ && std::ranges::find(names_, standard_input) == names_.end();
+}
+
+void record_input::rewind() {
+  opened_.clear();
+  current_.reset();
+  remarks_.clear();
+  next_number_ = lines_ = line_bytes_ = earlier_bytes_ = 0;
 }
 
 std::string record_input::place_of(std::uint64_t number) const {

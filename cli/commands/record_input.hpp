@@ -73,6 +73,15 @@ class record_input {
   /// names the file and, if a line is invalid, its number.
   const message* next();
 
+  /// Whether the input can give records their timestamps.
+  [[nodiscard]] bool has_timestamps() const noexcept {
+    return (options_.json || options_.csv) && !options_.uses_current_time;
+  }
+  /// Whether all input comes from named, regular files.
+  [[nodiscard]] bool can_rewind() const;
+  /// Makes next() start again with the first record. Requires can_rewind().
+  void rewind();
+
   /// Where a record that next() returned came from: `orders.txt: line 7`.
   [[nodiscard]] std::string place_of(std::uint64_t number) const;
   [[nodiscard]] const std::string& topic_of(std::uint64_t number) const;

@@ -44,8 +44,10 @@ class BackupTest(ApplyTest):
     def save(self, lines, *configs, options=(), partitions=1):
         """Backs up the topic t, and continues on an empty cluster."""
         self.apply(topic("t", *configs, partitions=partitions))
+        if OLD_RECORD in lines:  # or produce would refuse it
+            self.run_cli("configs", "set", "t", "retention.ms=-1")
         self.run_cli("produce", "t", "-z", "zstd", *options, stdin=lines)
-        if OLD_RECORD in lines:  # produce has raised the limit for it
+        if OLD_RECORD in lines:
             self.run_cli("configs", "unset", "t", "retention.ms")
             self.apply(topic("t", *configs, partitions=partitions), "--force")
         self.command("backup")

@@ -376,8 +376,8 @@ TEST_CASE_METHOD(guarded_copy, "a dry run waits for an open transaction in the p
   CHECK_THAT(try_copy({"--dry-run", "-o", "5"}), Contains("does not exist yet"));
 }
 
-TEST_CASE_METHOD(guarded_copy, "the way back needs force if it cannot tell which records came from the target") {
-  words line{"--append", "-o", "newest"};
+TEST_CASE_METHOD(guarded_copy, "the way back warns if it cannot tell which records came from the target") {
+  const words line{"--append", "-o", "newest"};
   copy(line);
   append("a");
   source.create_topic(progress);
@@ -385,11 +385,10 @@ TEST_CASE_METHOD(guarded_copy, "the way back needs force if it cannot tell which
     const bool is_denied = one.body_json().find(progress) != std::string::npos;
     return is_denied ? one.fail(broker_errc::topic_authorization_failed) : one.pass();
   });
-  CHECK_THAT(try_copy(line), Contains("cannot tell which records"));
-  CHECK_THAT(try_copy({"--append", "-o", "newest", "--dry-run"}), Contains("cannot tell which records"));
-  CHECK(read(target).empty());
-  line.emplace_back("--force");
+  copy({"--append", "-o", "newest", "--dry-run"});
+  CHECK_THAT(said, Contains("cannot tell which records"));
   copy(line);
+  CHECK_THAT(said, Contains("cannot tell which records"));
   CHECK(read(target) == "a");
 }
 
@@ -590,15 +589,14 @@ TEST_CASE_METHOD(guarded_copy, "a run that moves a group waits for a transaction
   CHECK(unread("g") == "b");
 }
 
-TEST_CASE_METHOD(guarded_copy, "a cut-over needs force if it cannot search the target for late records") {
+TEST_CASE_METHOD(guarded_copy, "a cut-over warns if it cannot search the target for late records") {
   append("a");
   store({.run = "killed"});
   copy({"--no-transactions"});
   target.append("t", 0, {{.value = "X"}});
   deny_reading();
-  CHECK_THAT(try_copy({"--cut-over"}), Contains("nothing was changed"));
+  copy({"--cut-over"});
   CHECK_THAT(said, Contains("cannot be searched for late records"));
-  copy({"--cut-over", "--force"});
 }
 
 TEST_CASE_METHOD(guarded_copy, "a cut-over is refused for omitted records if it cannot read what precedes them") {

@@ -3,6 +3,7 @@
 #include <thread>
 
 #include "cli/commands/copy/progress_page.hpp"
+#include "cli/text/moment.hpp"
 #include "fake/two_clusters.hpp"
 #include "support/wait_until.hpp"
 
@@ -267,7 +268,8 @@ TEST_CASE_METHOD(expiring_tombstones, "frequent runs miss no tombstone only if t
   pass(40);
   copy(is_partial ? words{"-o", ":2"} : words{});
   pass(40);
-  append("e", old);
+  append("eee", old);  // compaction leaves the newest batch out
+  source.compact("t", 0);
   CHECK((try_copy().find("may keep keys") != std::string::npos) == is_partial);
 }
 
@@ -305,7 +307,7 @@ TEST_CASE_METHOD(two_clusters, "produce keeps an exported timestamp before 1970"
   const char* const format = GENERATE("--json", "--csv");
   run(source, {"consume", "t", "-e", format});
   const scratch_folder folder;
-  target.create_topic("t");
+  target.create_topic("t", 1, {.configs = {{"retention.ms", "-1"}}});
   run(target, {"produce", "t", format, folder.write("export", printed), "-q"});
   REQUIRE_THAT(failure, Catch::Matchers::Equals(""));
   CHECK(target.records("t", 0).at(0).timestamp == -5000);
@@ -372,9 +374,8 @@ TEST_CASE_METHOD(two_clusters, "copy without the permission for transactions say
   append("abc");
   commit(source, "g", 1);
   after_records(api_key::produce, {fake_verdict::kind::fail, broker_errc::topic_authorization_failed});
-  CHECK_THAT(try_copy(), Contains("DescribeConfigs"));
-  CHECK_THAT(try_copy({"--force"}), Contains("TOPIC_AUTHORIZATION_FAILED"));
-  CHECK_THAT(said, Contains("allows no transactions"));
+  CHECK_THAT(try_copy(), Contains("TOPIC_AUTHORIZATION_FAILED"));
+  CHECK_THAT(said, Contains("allows no transactions") && Contains("DescribeConfigs"));
   copy({"--force"});
   CHECK_THAT(said, Contains("some records twice"));
   admin_of(target).create_acls({{.name = "t", .principal = "User:ANONYMOUS", .operation = acl_operation::all}});
@@ -391,6 +392,63 @@ TEST_CASE_METHOD(two_clusters, "copy writes to a target that has no producer ids
   CHECK_THAT(said, Contains("allows no transactions"));
   copy();
   CHECK(read(target) == "abc");
+}
+
+TEST_CASE_METHOD(two_clusters, "copy appends an overdue record only after a recent one") {
+  constexpr std::int64_t hour = 3'600'000;
+  target.create_topic("t", 1, {.configs = {{"retention.ms", std::to_string(10 * hour)}}});
+  target.append("t", 0, {{.timestamp = wall_clock_now() - 6 * hour, .value = "X"}});
+  SECTION("of the source") {
+    append("a", wall_clock_now() - 4 * hour);
+    append("b", wall_clock_now() - 11 * hour);
+    copy({"--append"});
+    CHECK(read(target) == "Xab");
+  }
+  SECTION("of the target") {
+    append("a", wall_clock_now() - 11 * hour);
+    CHECK_THAT(try_copy({"--append"}), Contains("--current-time") && Contains("configs set t retention.ms=756"));
+    target.append("t", 0, {{.timestamp = wall_clock_now() - 4 * hour, .value = "Y"}});
+    copy({"--append"});
+    CHECK(read(target) == "XYa");
+  }
+}
+
+TEST_CASE_METHOD(two_clusters, "copy only warns if it may not read the settings of an existing target") {
+  append("a", 1000);
+  target.create_topic("t");
+  target.control(api_key::describe_configs,
+                 [](fake_request& one) { return one.fail(broker_errc::topic_authorization_failed); });
+  copy({"--append"});
+  CHECK_THAT(said, Contains("cannot be compared"));
+  CHECK(read(target) == "a");
+}
+
+TEST_CASE_METHOD(two_clusters, "produce does not take a topic for its own that somebody else has created") {
+  const scratch_folder folder;
+  const words line{"produce", "t", "--json", folder.write("export", R"({"value":"a","timestamp":1000})")};
+  std::int64_t records = 0;
+  SECTION("before, although a broker does not know it yet") {
+    target.create_topic("t");
+    target.control(api_key::metadata, [asked = std::make_shared<bool>(false)](fake_request& one) {
+      const bool is_stale = one.body_json().find(R"("t")") != std::string::npos && !std::exchange(*asked, true);
+      return is_stale ? one.fail(broker_errc::unknown_topic_or_partition) : one.pass();
+    });
+  }
+  SECTION("at the same moment") {
+    records = 2;
+    target.control(
+        api_key::produce,
+        [this](fake_request& one) {
+          target.append("t", 0, {{.timestamp = 1000, .value = "X"}});
+          return one.delay(std::chrono::milliseconds(1));
+        },
+        1);
+  }
+  run(target, line);
+  CHECK_THAT(failure, Contains("no recent record"));
+  CHECK(target.end_offset("t", 0) == records);
+  run(target, {"configs", "get", "t"});
+  CHECK(printed.empty());
 }
 
 TEST_CASE_METHOD(two_clusters, "copy reports all problems of a target before it writes") {

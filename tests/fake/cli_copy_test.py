@@ -111,11 +111,12 @@ class CopyProcesses(TwoClusters):
         self.run_cli("configs", "set", self.name, "min.compaction.lag.ms=1000")
         self.assertIn("compacts records sooner", self.run_cli(*self.copy, code=1)[1])
 
-    def test_a_compacted_topic_whose_tombstones_may_have_expired_since_the_last_run_causes_a_warning(self):
-        for retention, warns in ((0, False), (3_600_000, False), (0, True)):
-            self.run_cli("configs", "set", self.name, "cleanup.policy=compact", f"delete.retention.ms={retention}")
-            self.produce("-k", "key", lines="a")
-            self.assertEqual("may keep keys" in self.run_cli(*self.copy, "--force")[1], warns)
+    def test_a_compacted_topic_without_a_gap_is_continued_however_late(self):
+        self.run_cli("configs", "set", self.name, "cleanup.policy=compact", "delete.retention.ms=0")
+        for line in "ab":
+            self.produce("-k", "key", lines=line)
+            self.run_cli(*self.copy)
+        self.assertEqual(self.copied("-e"), ["a", "b"])
 
     def test_old_records_in_transactions_cause_a_warning_about_lookups_by_time(self):
         self.produce(lines="a")

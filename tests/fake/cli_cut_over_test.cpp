@@ -217,7 +217,8 @@ TEST_CASE_METHOD(migration, "a cut-over needs force if the target is not like th
   }
   SECTION("it may have missed tombstones") {
     for (const char* each : {"cleanup.policy=compact", "delete.retention.ms=1"}) configure(source, each);
-    append("c");
+    append("ccc");
+    source.compact("t", 0);
     check_needs_force("may keep keys");
   }
   SECTION("it has records of another writer") {
@@ -378,7 +379,8 @@ TEST_CASE_METHOD(migration, "a cut-over needs force if its topics have other gro
                        !Contains("group g also") && !Contains("unrelated") && !Contains("cannot tell"));
   source.control(api_key::list_groups,
                  [](fake_request& one) { return one.fail(broker_errc::cluster_authorization_failed); });
-  check_needs_force("cannot tell whether more groups");
+  CHECK(cut_over().empty());
+  CHECK_THAT(said, Contains("cannot tell whether more groups"));
 }
 
 TEST_CASE_METHOD(migration, "a cut-over finds an omitted group however long the search takes") {

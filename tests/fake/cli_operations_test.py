@@ -16,7 +16,7 @@ import unittest
 from collections import Counter
 
 import cli_test
-from cli_test import PATIENCE, CliTest
+from cli_test import PATIENCE, PROMPTLY, CliTest, Fake
 
 HOUR_MS = 3_600_000
 
@@ -87,62 +87,140 @@ class Plans(CliTest):
         self.assertEqual(self.replicas(topic), [[1]] * 4)
 
 
-class Precautions(CliTest):
+class OldTimestamps(CliTest):
+    fake_options = ("--config", "authorizer.class.name=any", "--config", "allow.everyone.if.no.acl.found=true")
+
+    def limited(self, partitions=1):
+        """A topic that keeps records for ten hours."""
+        topic = self.topic(partitions)
+        self.run_cli("configs", "set", topic, "retention.ms=10h")
+        return topic
+
     def retention(self, topic):
         return int(self.out("configs", "get", topic, "--key", "retention.ms").split(b"\t")[2])
 
-    def produce_aged(self, topic, hours, *options, code=0):
-        lines = b"".join(b'{"value":"v","timestamp":%d}\n' % (1000 * (time.time() - 3600 * each)) for each in hours)
-        return self.run_cli("produce", topic, "--json", "-k", "k", "-q", *options, stdin=lines, code=code)[1]
+    @staticmethod
+    def aged(hours, **fields):
+        return b"".join(json.dumps({"value": "v", "timestamp": int(1000 * (time.time() - 3600 * each)), **fields}).encode() + b"\n"
+                        for each in hours)
 
-    def test_produce_refuses_an_overdue_record_if_the_topic_has_deleted_others(self):
+    def produce(self, topic, lines, *options, code=0):
+        return self.run_cli("produce", topic, "--json", "-q", *options, stdin=lines, code=code)[1]
+
+    def produce_file(self, topic, lines, *options, code=0):
+        path = os.path.join(self.enterContext(tempfile.TemporaryDirectory()), "records.json")
+        with open(path, "wb") as file:
+            file.write(lines)
+        return self.produce(topic, b"", path, *options, code=code)
+
+    def partitions(self, topic):
+        return Counter(each["partition"] for each in self.records(topic))
+
+    def test_a_topic_that_cannot_expire_the_record_gets_it(self):
         topic = self.topic()
         for settings in ("retention.ms=3h", "retention.ms=-1", "retention.ms=1h cleanup.policy=compact",
                          "cleanup.policy=delete message.timestamp.type=LogAppendTime"):
             self.run_cli("configs", "set", topic, *settings.split())
-            self.assertEqual(self.produce_aged(topic, [2]), "")
-        self.run_cli("configs", "set", topic, "message.timestamp.type=CreateTime")
-        self.run_cli("records", "delete", topic, "--all", "--yes")
-        self.assertRegex(self.produce_aged(topic, [0, 2, 0], code=1), f"line 2: .*configs set {topic} retention.ms=.*remove the timestamps")
-        self.run_cli("produce", topic, "--csv", stdin=b"value,timestamp\nv,1000\n", code=1)
-        self.produce_aged(topic, [0, 2], "--transactional-id", "load", code=1)
-        self.assertEqual((len(self.records(topic)), self.retention(topic)), (1, HOUR_MS))
+            self.assertEqual(self.produce(topic, self.aged([2], key="k")), "")
 
-    def test_produce_refuses_a_record_from_before_1970_that_a_topic_would_lose_or_could_not_compact(self):
-        topic, before_1970 = self.topic(), [100 * 365 * 24]
-        self.produce_aged(topic, [0])
-        self.run_cli("records", "delete", topic, "--all", "--yes")
-        self.assertIn("already deletes records", self.produce_aged(topic, before_1970, code=1))
+    def test_an_overdue_record_needs_one_before_it_that_is_younger_than_half_the_limit(self):
+        topic = self.limited()
+        self.assertRegex(self.produce(topic, self.aged([6, 11, 0]), code=1), "line 2: .*no recent record.*--current-time")
+        self.run_cli("produce", topic, "--csv", stdin=b"value,timestamp\nv,1000\n", code=1)
+        self.produce(topic, self.aged([6, 11]), "--transactional-id", "load", code=1)
+        self.assertEqual(len(self.records(topic)), 1)
+        self.run_cli("records", "delete", topic, "--all", "--yes")  # also the marker, which is recent
+        self.assertEqual(self.produce(topic, self.aged([4, 11])), "")
+        self.assertEqual(self.produce(topic, self.aged([1000])), "")
+        self.assertEqual((len(self.records(topic)), self.retention(topic)), (3, 10 * HOUR_MS))
+
+    def test_a_timestamp_in_seconds_changes_no_setting(self):
+        topic, line = self.limited(), b'{"value":"v","timestamp":%d}\n' % time.time()
+        self.assertIn("may be in seconds", self.produce(topic, line, code=1))
+        self.produce(topic, line, "--current-time")
+        self.assertAlmostEqual(self.records(topic)[0]["timestamp"] / 1000, time.time(), delta=PATIENCE)
+        self.produce(topic, line)
+        self.assertEqual(self.retention(topic), 10 * HOUR_MS)
+        self.run_cli("produce", topic, "--current-time", code=2)
+
+    def test_only_the_partition_of_the_record_counts(self):
+        topic = self.limited(2)
+        for partitioner in ("murmur2_random", "consistent_random", "consistent"):
+            self.run_cli("records", "delete", topic, "--all", "--yes")
+            options = ("--partitioner", partitioner)
+            self.produce(topic, b"".join(self.aged([6], key=str(each)) for each in range(8)), *options)
+            keys = {each["partition"]: each["key"] for each in self.records(topic)}
+            self.produce(topic, self.aged([0]), "-p", "1")
+            self.produce(topic, self.aged([11], key=keys[1]), *options)
+            self.assertIn("partition 0 has no recent record", self.produce(topic, self.aged([11], key=keys[0]), *options, code=1))
+        self.produce(topic, self.aged([11]), "-p", "0", code=1)
+
+    def test_overdue_records_without_keys_go_to_the_partitions_that_keep_them(self):
+        topic = self.limited(4)
+        for partition in "13":
+            self.produce(topic, self.aged([0]), "-p", partition)
+        self.produce(topic, self.aged([11] * 10))
+        self.assertEqual(self.partitions(topic), {1: 6, 3: 6})
+
+    def test_a_file_is_refused_before_anything_is_sent_and_the_printed_command_suffices(self):
+        topic = self.limited(2)
+        lines = self.aged([0, 11], partition=0) + self.aged([6, 11, 500], partition=1)
+        told = self.produce_file(topic, lines, "--keep-partition", code=1)
+        self.assertIn("line 4: ", told)
+        self.assertEqual(self.records(topic), [])
+        self.run_cli(*told.rpartition("kafka-cli ")[2].split())
+        self.produce_file(topic, lines, "--keep-partition")
+        self.assertEqual((self.partitions(topic), self.retention(topic) // HOUR_MS), ({0: 2, 1: 3}, 510))
+
+    def test_a_file_is_sent_once_and_up_to_an_invalid_line(self):
+        topic = self.limited()
+        self.assertIn("line 3: ", self.produce_file(topic, self.aged([6, 6]) + b"{\n", code=1))
+        self.produce_file(topic, self.aged([6, 0, 11]))
+        self.assertEqual(len(self.records(topic)), 5)
+
+    def test_overdue_records_share_batches(self):
+        slow = Fake("--latency", "20ms")
+        self.addCleanup(slow.end)
+        self.run_cli("topics", "create", "t", brokers=slow.brokers)
+        began = time.monotonic()
+        self.run_cli("produce", "t", "--json", stdin=self.aged([0] + [1000] * 5000), brokers=slow.brokers)
+        self.assertLess(time.monotonic() - began, PROMPTLY)
+
+    def test_a_user_who_may_only_write_gets_one_warning(self):
+        topic = self.limited()
+        self.run_cli("acls", "add", "ANONYMOUS", "write", topic)
+        for produce in (self.produce, self.produce_file):
+            self.assertEqual(produce(topic, self.aged([1000, 2000])).count("retention.ms cannot be read"), 1)
+        self.assertEqual(self.out("offsets", topic).split()[3], b"4")
+
+    def test_a_record_from_before_1970_is_refused_if_a_topic_would_lose_it_or_could_not_compact(self):
+        topic, before_1970 = self.limited(), 100 * 365 * 24
+        self.assertIn("no recent record", self.produce(topic, self.aged([before_1970]), code=1))
         self.run_cli("configs", "set", topic, "cleanup.policy=compact")
-        self.assertIn("would stop the compaction", self.produce_aged(topic, [2, *before_1970], code=1))
+        self.assertIn("would stop the compaction", self.produce(topic, self.aged([2, before_1970], key="k"), code=1))
         self.assertEqual(len(self.records(topic)), 1)
 
-    def test_a_second_produce_may_have_older_records_than_the_first(self):
-        topic = self.topic()
-        self.run_cli("configs", "set", topic, "retention.ms=1h")
-        for hours in (0, 2, 10):
-            self.produce_aged(topic, [hours])
-        self.assertEqual(len(self.records(topic)), 3)
-        self.assertGreater(self.retention(topic), 10 * HOUR_MS)
+    def test_a_topic_that_rejects_the_record_says_so_itself(self):
+        topic = self.limited()
+        self.run_cli("configs", "set", topic, "message.timestamp.before.max.ms=60000")
+        for produce in (self.produce, self.produce_file):
+            self.assertIn("INVALID_TIMESTAMP", produce(topic, self.aged([11]), code=1))
 
-    def test_produce_leaves_the_retention_of_a_topic_that_rejects_the_record(self):
-        topic = self.topic()
-        self.run_cli("configs", "set", topic, "retention.ms=1h", "message.timestamp.before.max.ms=60000")
-        self.assertIn("INVALID_TIMESTAMP", self.produce_aged(topic, [2], code=1))
-        self.assertEqual(self.retention(topic), HOUR_MS)
-
-    def test_produce_raises_the_retention_of_a_topic_that_it_creates(self):
-        for topic, options in (("created", ()), ("created-in-transaction", ("--transactional-id", "load"))):
-            self.assertIn(f"topic {topic} gets retention.ms=", self.produce_aged(topic, [1000, 999], *options))
+    def test_only_the_produce_that_creates_a_topic_raises_its_retention(self):
+        for topic, produce, options in (("piped", self.produce, ()), ("filed", self.produce_file, ()),
+                                        ("in-transaction", self.produce, ("--transactional-id", "load"))):
+            self.assertIn(f"topic {topic} gets retention.ms=", produce(topic, self.aged([1000, 999]), *options))
             self.assertEqual((len(self.records(topic)), self.retention(topic) // HOUR_MS), (2, 1000 + 7 * 24))
+        self.produce("piped", self.aged([5000]), code=1)
+        self.assertEqual(self.retention("piped") // HOUR_MS, 1000 + 7 * 24)
 
-    def test_produce_raises_the_retention_of_an_empty_topic_in_few_steps(self):
-        topic = self.topic()
-        self.run_cli("configs", "set", topic, "retention.ms=1h")
-        self.assertLess(self.produce_aged(topic, range(1000)).count("gets retention.ms="), 12)
-        self.assertIn(self.retention(topic) // HOUR_MS, range(1000, 2100))
-        self.assertEqual(len(self.records(topic)), 1000)
+    def test_the_retention_of_a_new_topic_rises_in_few_steps(self):
+        self.assertLess(self.produce("steps", self.aged(range(100, 100_000, 100))).count("gets retention.ms="), 12)
+        self.assertIn(self.retention("steps") // HOUR_MS, range(100_000, 210_000))
+        self.assertEqual(len(self.records("steps")), 999)
 
+
+class Precautions(CliTest):
     def test_a_reversed_range_is_an_error_unless_that_depends_on_the_current_time(self):
         topic = self.topic()
         for text in ("9:5", "@2000:1000", "-24h:-48h", "@23:00:01:00"):

@@ -58,9 +58,12 @@ class Fake:
 
 
 class CliTest(unittest.TestCase):
+    # Many tests produce records with fixed timestamps, which a topic with Kafka's default retention would lose.
+    fake_options = ("--config", "log.retention.ms=-1")
+
     @classmethod
     def setUpClass(cls):
-        cls.fake = Fake("--nodes", "3")
+        cls.fake = Fake("--nodes", "3", *cls.fake_options)
 
     @classmethod
     def tearDownClass(cls):

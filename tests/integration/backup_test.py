@@ -41,7 +41,6 @@ class Restores(ClusterTest):
         """Leaves a backup of one old record, as if from a cluster with this retention."""
         self.create(name)
         self.run_cli("produce", name, "--json", stdin=OLD_RECORD)
-        self.run_cli("configs", "unset", name, "retention.ms")  # which produce has raised
         self.run_cli("backup", self.backup, name)
         self.run_cli("topics", "delete", name, "--yes")
         self.wait_until(lambda: name.encode() not in self.out("topics", "list").split())

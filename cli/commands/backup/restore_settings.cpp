@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/backup/restore_settings.hpp"
 
-#include "cli/session/retention_watch.hpp"
+#include "cli/session/retention_rule.hpp"
 #include "cli/session/topic_codec.hpp"
 
 namespace kafka::cli::backups {

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "base/syntax/characters.hpp"
+#include "cli/session/retention_rule.hpp"
 #include "cli/text/integer.hpp"
 
 namespace kafka::cli::copying {
@@ -95,7 +96,7 @@ bool keeps_less(const keeping_setting& setting, const topic_settings& source, co
 }
 
 void check_settings(const std::string& target_name, const topic_settings& source, const topic_settings& target,
-                    std::int64_t age, findings& found) {
+                    record_ages ages, findings& found) {
   const auto add = [&](const char* effect, const char* key, finding::needs remedy = finding::needs::force) {
     std::string text = "the target " + target_name + ' ' + effect + ": " + key + " is " + setting_of(target, key);
     if (source.contains(key)) text += ", and " + setting_of(source, key) + " in the source";
@@ -119,14 +120,18 @@ void check_settings(const std::string& target_name, const topic_settings& source
     return add("replaces timestamps", "message.timestamp.type");
 
   for (const char* key : {"message.timestamp.before.max.ms", "message.timestamp.difference.max.ms"}) {
-    if (age > limit_of(target, key)) add("would reject the oldest records", key);
+    if (ages.oldest > limit_of(target, key)) add("would reject the oldest records", key);
   }
-  if (has_policy(target, "delete") && age > limit_of(target, "retention.ms")) {
+  if (const std::int64_t limit = retention_ms_of(target); ages.lost > limit) {
     // Brokers delete whole segments, so most sources have some records that are older than their retention.ms. So if
     // the target keeps records as long as the source does, the finding is only a warning.
     const bool is_like_source = has_policy(source, "delete") && !is_smaller("retention.ms");
     add("may delete the oldest records at once", "retention.ms",
         is_like_source ? finding::needs::nothing : finding::needs::force);
+    if (is_like_source) return;
+    found.back().text +=
+        "; kafka-cli consume --json | kafka-cli produce --json --current-time gives them new timestamps, and " +
+        command_to_keep(target_name, ages.lost, limit) + " raises the limit";
   }
 }
 

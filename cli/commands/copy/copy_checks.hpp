@@ -59,10 +59,16 @@ inline constexpr std::array<keeping_setting, 8> keeping_settings{{{"cleanup.poli
 [[nodiscard]] bool keeps_less(const keeping_setting& setting, const topic_settings& source,
                               const topic_settings& target);
 
-/// Adds a finding for each setting with which the target may reject, change or delete copied records. `age` is that of
-/// the oldest record that is known to need copying, in milliseconds; 0 if there is no such record.
+/// Of the records that are known to need copying, in milliseconds; 0 if there is no such record.
+struct record_ages {
+  std::int64_t oldest = 0;
+  /// The oldest one that the target would lose; see retention_rule.
+  std::int64_t lost = 0;
+};
+
+/// Adds a finding for each setting with which the target may reject, change or delete copied records.
 void check_settings(const std::string& target_name, const topic_settings& source, const topic_settings& target,
-                    std::int64_t age, findings& found);
+                    record_ages ages, findings& found);
 
 /// The settings with which the target is more likely to lose or reject records than the source, or takes more space.
 /// Each text is the rest of a sentence that begins with "the target NAME".

@@ -120,9 +120,8 @@ class planner {
       return;
     topic_list continued = topics();
     std::erase_if(continued, [this](const topic_copy* topic) { return plans_.at(topic).stored.empty(); });
-    const std::string obstacle = find_forwarded(job_, continued, target_logs_);
-    if (obstacle.empty()) return;
-    for (const topic_copy* topic : continued) plans_.at(topic).found.push_back({finding::needs::force, obstacle});
+    if (const std::string obstacle = find_forwarded(job_, continued, target_logs_); !obstacle.empty())
+      job_.warn(obstacle + "; any such records are copied back");
   }
 
   /// Adds a finding if the range has source records that were once copied from the target, and whose originals are

@@ -87,7 +87,7 @@ void check_omitted(copy_job& job, findings& found) {
 
 /// Searches the targets for duplicates from a killed copy process that used no transactions. A broker may have appended
 /// that process's last Produce requests after the next process had copied the same records.
-void check_late_records(copy_job& job, findings& found) {
+void check_late_records(copy_job& job) {
   const auto has_killed_run = [&job](const topic_copy* topic) { return job.progress.has_killed_run(topic->name); };
   if (std::ranges::none_of(job.active(), has_killed_run)) return;
   partition_spans unlisted;
@@ -113,10 +113,8 @@ void check_late_records(copy_job& job, findings& found) {
   const auto longest = unlisted.extract(std::ranges::max_element(unlisted, {}, length));
   job.target.scan({{longest.key(), longest.mapped()}}, note_first, &failed);
   if (!has_other_writer) job.target.scan(unlisted, note_first, &failed);
-  for (const auto& [name, failure] : failed) {
-    found.push_back({finding::needs::force,
-                     "the target " + name + " cannot be searched for late records of a killed run: " + failure.name()});
-  }
+  for (const auto& [name, failure] : failed)
+    job.warn("the target " + name + " cannot be searched for late records of a killed run: " + failure.name());
 }
 
 using topics_by_group = std::map<std::string, std::set<std::string>>;
@@ -198,7 +196,7 @@ partition_spans observe_source(copy_job& job, output& out, findings& found) {
     find_other_groups(job, readers, out);
   } catch (const error& failure) {
     if (failure == client_errc::closed) throw;
-    found.push_back({finding::needs::force, "cannot tell whether more groups read these topics: " + failure.message()});
+    job.warn("cannot tell whether more groups read these topics: " + failure.message());
   }
   for (const auto& [group, topics] : readers) {
     found.push_back({finding::needs::force, "group " + group + " also reads " +
@@ -210,7 +208,7 @@ partition_spans observe_source(copy_job& job, output& out, findings& found) {
 }
 
 void check_cut_over(copy_job& job, const partition_spans& observed, findings& found) {
-  check_late_records(job, found);
+  check_late_records(job);
   for (const topic_copy* topic : job.active()) {
     const auto doubt = [&](const char* text) {
       found.push_back({finding::needs::force, "the target " + topic->target.name + text});

@@ -7,6 +7,7 @@
 
 #include "cli/commands/copy/codec_choice.hpp"
 #include "cli/commands/topics/topics_create.hpp"
+#include "cli/session/retention_rule.hpp"
 #include "cli/session/topic_codec.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
@@ -153,10 +154,50 @@ bool misplaces_keys(const copy_job& job, const topic_copy& topic) {
   return !topic.to_create && (job.options.appends ? has != wanted : has > wanted);
 }
 
-/// Checks the first records of each partition, and chooses each topic's codec from them. Returns the age of the oldest
-/// such record of each source topic, in milliseconds.
-std::map<std::string, std::int64_t> sample_records(copy_job& job, const topic_list& topics,
-                                                   schema_comparison& schemas) {
+/// The ages of a topic's first records, and what the target's retention would do to them.
+class age_sample {
+ public:
+  age_sample(const topic_copy& topic, const topic_settings& target)
+      : rule_(topic.target.name, static_cast<std::int32_t>(topic.source.partitions.size()), retention_ms_of(target)) {}
+
+  void add(std::int32_t partition, timestamp_ms timestamp, timestamp_ms now) {
+    if (timestamp < 0) return;
+    oldest_ = std::max(oldest_, now - timestamp);
+    rule_.note_record(partition, timestamp, now);
+    if (!rule_.is_overdue(timestamp, now) || rule_.outlook_of(partition) != retention_rule::outlook::lost) return;
+    lost_[partition] = std::max(lost_[partition], now - timestamp);
+  }
+
+  /// Takes the records into account that the target, which must exist, has already.
+  void look_up(copy_job& job, const topic_copy& topic, const topic_settings& target) {
+    if (lost_.empty()) return;
+    retention_rule present(topic.target.name, static_cast<std::int32_t>(topic.target.partitions.size()),
+                           retention_ms_of(target));
+    if (const error failure = present.look_up(job.target.admin, wall_clock_now()))
+      job.warn_about_target(topic,
+                            "may soon delete old records, because its recent ones are unknown: " + failure.message());
+    std::erase_if(lost_, [&present](const auto& each) {
+      return present.outlook_of(each.first) != retention_rule::outlook::lost;
+    });
+  }
+
+  [[nodiscard]] record_ages ages() const {
+    record_ages out{.oldest = oldest_};
+    for (const auto& [partition, age] : lost_) out.lost = std::max(out.lost, age);
+    return out;
+  }
+
+ private:
+  /// Knows only the records of the sample.
+  retention_rule rule_;
+  std::int64_t oldest_ = 0;
+  /// By partition, the age of the oldest record that it would lose.
+  std::map<std::int32_t, std::int64_t> lost_;
+};
+using age_samples = std::map<const topic_copy*, age_sample>;
+
+/// Checks the first records of each partition, adds them to `ages`, and chooses each topic's codec from them.
+void sample_records(copy_job& job, const topic_list& topics, schema_comparison& schemas, age_samples& ages) {
   constexpr int sample_size = 1000;
   partition_spans spans;
   for (topic_copy* topic : topics) {
@@ -168,13 +209,11 @@ std::map<std::string, std::int64_t> sample_records(copy_job& job, const topic_li
       spans[{topic->source.name, number}] = {part.page.next, part.likely_end};
   }
   const timestamp_ms now = wall_clock_now();
-  std::map<std::string, std::int64_t> ages;
   std::map<topic_partition, int> counts;
   codec_tally codecs;
   const auto check = [&](const topic_partition& where, const record_view& record) {
     topic_copy& topic = job.topics.at(where.topic);
-    std::int64_t& age = ages[where.topic];
-    if (record.timestamp() >= 0) age = std::max(age, now - record.timestamp());
+    ages.at(&topic).add(where.partition, record.timestamp(), now);
     schemas.check(topic, record, topic.found);
     codecs.add(job, topic, record);
     if (topic.partitions.at(where.partition).page.includes_time(record.timestamp())) topic.check_record(record);
@@ -184,11 +223,11 @@ std::map<std::string, std::int64_t> sample_records(copy_job& job, const topic_li
   job.source.scan(spans, check, &failed);
   job.end(job.source, failed);
   codecs.apply();
-  return ages;
 }
 
 /// Adds a finding for each compacted source whose copy is so far behind that it may have missed tombstones; see
-/// tombstone_watch. A copy is safe if it was current within delete.retention.ms, or if its next record is that young.
+/// tombstone_watch. A copy is safe if it was current within delete.retention.ms, or if no offset is missing before a
+/// record that is so young.
 void check_tombstones(copy_job& job) {
   const auto is_recent = [now = wall_clock_now()](const topic_copy& topic, timestamp_ms time) {
     return time >= now - topic.tombstone_retention_ms;
@@ -198,21 +237,27 @@ void check_tombstones(copy_job& job) {
     for (const auto& [number, part] : topic->partitions) {
       if (topic->is_source_compacted && part.page.records > 0 && lag_of(part) > 0 &&
           !is_recent(*topic, part.page.current_at.value_or(job.progress.written_at(topic->name))))
-        next_records[{topic->source.name, number}] = {part.page.next, part.page.next + 1};
+        next_records[{topic->source.name, number}] = {part.page.next, part.likely_end};
     }
   }
   partition_spans unsafe = next_records;
   const auto note = [&](const topic_partition& where, const record_view& record) {
     topic_copy& topic = job.topics.at(where.topic);
-    topic.next_record_times[where.partition] = std::min(record.timestamp(), wall_clock_now());
-    if (is_recent(topic, record.timestamp())) unsafe.erase(where);
-    return false;
+    offset_span& unread = unsafe.at(where);
+    if (record.offset() != unread.from) return false;
+    if (record.offset() == next_records.at(where).from)
+      topic.next_record_times[where.partition] = std::min(record.timestamp(), wall_clock_now());
+    ++unread.from;
+    if (is_recent(topic, record.timestamp())) unread.from = unread.to;
+    return unread.from < unread.to;
   };
   topic_failures failed;
   job.source.scan(next_records, note, &failed, copy_cluster::up_to::high_watermark);
   job.end(job.source, failed);
   std::set<std::string> names;
-  for (const auto& [where, span] : unsafe) names.insert(where.topic);
+  for (const auto& [where, unread] : unsafe) {
+    if (unread.from < unread.to) names.insert(where.topic);
+  }
   for (const std::string& name : names) job.topics.at(name).doubt_tombstones();
 }
 
@@ -279,17 +324,26 @@ void check_targets(copy_job& job, schema_comparison& schemas) {
     if (!targets.contains(topic)) plan_target(job, *topic, sources.at(topic), moves);
   }
   validate_creation(job, missing_targets(topics));
-  std::map<std::string, std::int64_t> ages = sample_records(job, job.in_stage(topic_stage::selected), schemas);
+  const auto settings_of_target = [&targets](const topic_copy* topic) {
+    return topic->to_create ? topic_settings(topic->to_create->configs.begin(), topic->to_create->configs.end())
+                            : settings_in(targets.at(topic));
+  };
+  age_samples samples;
+  for (const topic_copy* topic : job.in_stage(topic_stage::selected))
+    samples.try_emplace(topic, *topic, settings_of_target(topic));
+  sample_records(job, job.in_stage(topic_stage::selected), schemas, samples);
 
   std::vector<assignment> ahead;
   for (topic_copy* topic : job.in_stage(topic_stage::selected)) {
     const topic_settings source = settings_in(sources.at(topic));
-    const topic_settings target =
-        topic->to_create ? topic_settings(topic->to_create->configs.begin(), topic->to_create->configs.end())
-                         : settings_in(targets.at(topic));
+    const topic_settings target = settings_of_target(topic);
     if (!topic->to_create) {
-      if (source.empty() || target.empty())
-        doubt_target(*topic, "cannot be compared with its source without the DescribeConfigs permission");
+      if (source.empty() || target.empty()) {
+        // A cut-over is asked to confirm that the target can replace its source.
+        const std::string text = "cannot be compared with its source without the DescribeConfigs permission";
+        job.options.cuts_over ? doubt_target(*topic, text) : job.warn_about_target(*topic, text);
+      }
+      if (job.options.appends) samples.at(topic).look_up(job, *topic, target);
       compare_durability(job, *topic, source, target);
       if (const std::string text = earlier_deletion(source, target); !text.empty() && !job.options.appends)
         doubt_target(*topic, text);
@@ -301,9 +355,9 @@ void check_targets(copy_job& job, schema_comparison& schemas) {
     topic->retention_bytes = has_policy(target, "compact") && !has_policy(target, "delete")
                                  ? INT64_MAX
                                  : limit_of(target, "retention.bytes");
-    const std::int64_t age = ages[topic->source.name];
-    check_settings(topic->target.name, source, target, age, topic->found);
-    if (!job.options.without_transactions) job.warn_about_markers(age);
+    const record_ages ages = samples.at(topic).ages();
+    check_settings(topic->target.name, source, target, ages, topic->found);
+    if (!job.options.without_transactions) job.warn_about_markers(ages.oldest);
     const std::int64_t limit = timestamp_limit(target, future_limit_key), now = wall_clock_now();
     if (limit >= std::min(timestamp_limit(source, future_limit_key), INT64_MAX - now)) continue;
     for (const auto& [number, part] : topic->partitions) {

@@ -22,7 +22,7 @@ TEST_CASE("a target needs force only if its settings would lose or change record
     topic_settings target = source;
     target[key] = value;
     findings found;
-    check_settings("t", source, target, age, found);
+    check_settings("t", source, target, {age, age}, found);
     return only_remedy(found);
   };
   CHECK(remedy_for("max.message.bytes", "499") == needs::force);
@@ -43,7 +43,7 @@ TEST_CASE("the limits of a target count only under their cleanup policy and agai
   };
   const auto remedy_for = [](const topic_settings& source, const topic_settings& target) {
     findings found;
-    check_settings("t", source, target, 100, found);
+    check_settings("t", source, target, {100, 100}, found);
     return only_remedy(found);
   };
   for (const auto& [key, applies, other] : {std::array{"retention.ms", "delete", "compact"},
