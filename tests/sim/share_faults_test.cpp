@@ -334,15 +334,15 @@ TEST_CASE("acquired records with an offset beyond their batch are renumbered, or
 }
 
 TEST_CASE("acquired records that wait for their dead letter keep their first decision") {
-  using client::acknowledged;
-  const auto second = GENERATE(acknowledged::accept, acknowledged::release, acknowledged::reject);
+  using client::record_state;
+  const auto second = GENERATE(record_state::accept, record_state::release, record_state::reject);
   client::leased_chunk one;
   one.chunk.count = 1;
   client::share_lease lease(nullptr, 0, one.chunk, 1);
-  REQUIRE(lease.set(0, 1, acknowledged::guarded));
-  REQUIRE(lease.set(0, 1, acknowledged::reject));
-  CHECK_FALSE(lease.set(0, 1, second));
-  CHECK(lease.state_of(0).load() == acknowledged::rejecting);
+  REQUIRE(lease.set_states(0, 1, record_state::guarded));
+  REQUIRE(lease.set_states(0, 1, record_state::reject));
+  CHECK_FALSE(lease.set_states(0, 1, second));
+  CHECK(lease.state_of(0).load() == record_state::reject_pending);
 }
 
 }  // namespace

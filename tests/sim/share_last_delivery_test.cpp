@@ -44,7 +44,7 @@ TEST_CASE("closing during a handler on the last delivery is reported, and a reje
   use_up_deliveries(world, before);
   share_user user(world);
   const acquired_records found = user.poll();
-  user.machine.expect_guards(true);
+  user.machine.set_guarding_loop(true);
   const client::share_rules rules = letter_rules(5);
   const acquired_record job = first_of(found);
   client::share_attempt attempt(rules, job);
@@ -53,7 +53,7 @@ TEST_CASE("closing during a handler on the last delivery is reported, and a reje
   REQUIRE_FALSE(user.close());
   if (!rejects_first) REQUIRE_FALSE(first_of(found).reject());
   REQUIRE(static_cast<bool>(user.given_up) == (before == 4));
-  REQUIRE(attempt.needs_letter(nullptr) == (before == 4));
+  REQUIRE(ends_with_letter(attempt, nullptr) == (before == 4));
 }
 
 TEST_CASE("records that wait for a poll go to other members as long as two deliveries remain") {
@@ -105,7 +105,7 @@ TEST_CASE("a member follows the group's limit within a minute, keeps it in an ou
   share_user user(world);
   const auto limit_after = [&](std::chrono::seconds time) {
     REQUIRE(user.poll(time).empty());
-    return user.machine.link().known_limit();
+    return user.machine.link().limit.known();
   };
   REQUIRE(limit_after(20s) == 5);
   world.set("share.delivery.count.limit", "3");
@@ -126,7 +126,7 @@ TEST_CASE("the first fetch waits for a lookup of the limit that has failed once,
                : world.answer(api_key::describe_configs, fake_verdict{fake_verdict::kind::delay, {}, 1500ms});
   share_user user(world, {.share_delivery_count_limit = setting});
   REQUIRE(user.poll().size() == 1);
-  REQUIRE(user.machine.link().known_limit() == (setting == 0 ? 5 : 4));
+  REQUIRE(user.machine.link().limit.known() == (setting == 0 ? 5 : 4));
 }
 
 TEST_CASE("the error of a close that skips several ranges of records says how many the log has") {
@@ -152,14 +152,14 @@ TEST_CASE("an interrupted record gets its letter and is rejected only if its del
   const acquired_record job = first_of(found);
   const client::share_rules rules = letter_rules(2);
   client::share_attempt attempt(rules, job);
-  REQUIRE(attempt.needs_letter(nullptr, true) == !is_hidden);
+  REQUIRE(ends_with_letter(attempt, nullptr, true) == !is_hidden);
   if (is_hidden) {
     user.wait(1min);
     REQUIRE(world.state().records == locked_at(2));
     return;
   }
   REQUIRE(start_letter(attempt, world.now(), {}));
-  attempt.on_written({}, world.now());
+  attempt.on_letter_ended({}, world.now());
   REQUIRE(user.until([&] { return !user.decided.empty(); }));
   REQUIRE(user.decided[0].decision == decision::reject);
 }
@@ -193,7 +193,7 @@ TEST_CASE("a member uses the broker's limit if the group has none of its own, as
   world.answer(api_key::describe_configs, fake::verdict::edited<describe_configs_response>(hide_group_limit));
   share_user user(world);
   REQUIRE(user.poll().empty());
-  REQUIRE(user.machine.link().known_limit() == 5);
+  REQUIRE(user.machine.link().limit.known() == 5);
 }
 
 TEST_CASE("a redelivered record that waits for its retry does not keep its batch in memory") {
@@ -213,8 +213,8 @@ TEST_CASE("a redelivered record that waits for its retry does not keep its batch
   const std::size_t fetched = pinned(job);
   if (is_kept) {
     const client::share_rules rules{config.on_failure, "g"};
-    REQUIRE_FALSE(
-        client::share_attempt(rules, job).needs_letter(std::make_exception_ptr(std::runtime_error("poison"))));
+    client::share_attempt attempt(rules, job);
+    REQUIRE_FALSE(ends_with_letter(attempt, std::make_exception_ptr(std::runtime_error("poison"))));
     user.wait(15s);
     const acquired_records again = user.poll();
     REQUIRE(first_of(again).attempt() == 3);
@@ -252,7 +252,7 @@ TEST_CASE("the renewals of a batch and of a record that is kept from it do not o
   auto third = found.begin();
   while ((*third).offset() < 2) ++third;
   client::share_attempt attempt(rules, *third);
-  REQUIRE_FALSE(attempt.needs_letter(std::make_exception_ptr(std::runtime_error("poison"))));
+  REQUIRE_FALSE(ends_with_letter(attempt, std::make_exception_ptr(error(client_errc::connection_lost))));
   user.wait(2min);
   REQUIRE(user.problems.empty());
   REQUIRE(world.state().records == locked_at(1, 9));
@@ -260,6 +260,7 @@ TEST_CASE("the renewals of a batch and of a record that is kept from it do not o
 
 TEST_CASE("after a dead-letter write has blocked, writes pause for the same time, and then another record goes first") {
   share_world world;
+  world.set("share.delivery.count.limit", "2");  // so that the waiting record is not released as surplus
   world.fill(2);
   share_user user(world, {.poll_records_max = 1});
   const client::share_rules rules = letter_rules(2);
@@ -270,13 +271,13 @@ TEST_CASE("after a dead-letter write has blocked, writes pause for the same time
     const acquired_record job = first_of(found);
     client::share_attempt attempt(rules, job);
     job.reject();
-    REQUIRE(attempt.needs_letter(nullptr));
+    REQUIRE(ends_with_letter(attempt, nullptr));
     if (start_letter(attempt, world.now(), client_errc::timed_out)) {
       tried.push_back(job.offset());
       user.wait(20s);
-      attempt.on_written(client_errc::timed_out, world.now());
+      attempt.on_letter_ended(client_errc::timed_out, world.now());
     }
-    REQUIRE(attempt.problem);
+    REQUIRE(attempt.problem());
   }
   REQUIRE(world.now() - begin >= 7 * 20s);
   REQUIRE(std::ranges::count(tried, 1) > 0);

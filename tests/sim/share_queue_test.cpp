@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A share group as a queue of jobs: retries, records that wait for the user, dead letters, and ranges without jobs.
+#include "client/progress/failure_rules.hpp"
 #include "client/share/handler_speed.hpp"
 #include "client/share/poll_pace.hpp"
 #include "sim/share_world.hpp"
@@ -14,14 +15,12 @@ using job_status = fake_share_state::status;
 bool fail_job(const acquired_record& job, int attempts, const error& written) {
   const client::share_rules rules = letter_rules(attempts);
   client::share_attempt attempt(rules, job);
-  if (!attempt.needs_letter(attempt.needs_handler() ? std::make_exception_ptr(std::runtime_error("poison"))
-                                                    : nullptr)) {
-    job.retry();
-    return false;
-  }
+  std::exception_ptr thrown;
+  if (attempt.needs_handler()) thrown = std::make_exception_ptr(std::runtime_error("poison"));
+  if (!ends_with_letter(attempt, thrown)) return false;
   REQUIRE(start_letter(attempt, {}, written));
-  attempt.on_written(written, {});
-  if (written) REQUIRE(client::cause_of(attempt.problem).code() == written.code());
+  attempt.on_letter_ended(written, {});
+  if (written) REQUIRE(client::cause_of(attempt.problem()).code() == written.code());
   return true;
 }
 
@@ -112,7 +111,7 @@ TEST_CASE("a member that lets locks expire renews none of the records that wait 
   REQUIRE(share_user(world).drain(2s).size() == 2);
 }
 
-TEST_CASE("demands are exact after records were withdrawn, until polls are quick again") {
+TEST_CASE("demands are exact after surplus records were released, until polls are quick again") {
   client::poll_pace pace;
   steady_time now{1h};
   const auto poll_after = [&](std::chrono::milliseconds pause) {
@@ -121,7 +120,7 @@ TEST_CASE("demands are exact after records were withdrawn, until polls are quick
     return demand;
   };
   REQUIRE_FALSE(poll_after(0s).is_exact);
-  pace.on_withdrawn();
+  pace.on_surplus_released();
   REQUIRE(poll_after(3s).is_exact);
   REQUIRE(poll_after(1s).is_exact);
   REQUIRE_FALSE(poll_after(10ms).is_exact);
@@ -132,9 +131,9 @@ TEST_CASE("a poll that does not wait leaves a short demand, whose records wait f
   steady_time now{1h};
   REQUIRE(pace.adapt({.records = 1, .until = now}, now).until == now + 100ms);
   REQUIRE(pace.end(0, now) == now + 100ms);
-  REQUIRE(pace.adapt({1}, now += 3s).unshown_timeout == 6s);
+  REQUIRE(pace.adapt({1}, now += 3s).surplus_timeout == 6s);
   pace.end(0, now += 1s);
-  REQUIRE(pace.adapt({1}, now += 3s).unshown_timeout == 2s);
+  REQUIRE(pace.adapt({1}, now += 3s).surplus_timeout == 2s);
 }
 
 TEST_CASE("records that are put back come with the next poll, in order and at the same attempt") {
@@ -326,12 +325,13 @@ TEST_CASE(
     if (GENERATE(true, false)) REQUIRE_FALSE(first.close());
     REQUIRE_FALSE(first.given_up);
   }
-  share_user second(world);
+  share_user second(world, {.on_failure = letter_rules(2).policy});
   REQUIRE(fail_job(first_of(second.poll()), 2, down));
   second.machine.stop();
   REQUIRE(second.flush().empty());
   REQUIRE(world.state().records == std::vector{job_state{job_status::acquired, 2}});
   if (GENERATE(true, false)) {
+    next_letter_result() = down;
     REQUIRE_FALSE(second.close());
     REQUIRE(second.given_up == client_errc::timed_out);
   } else {

@@ -238,19 +238,19 @@ class share_run : share_world {
   void reject_with_letter(worker& one, const acquired_record& record) {
     const place at{record.partition(), record.offset()};
     const client::share_rules rules = letter_rules(30'000);
-    one.machine.expect_guards(true);
+    one.machine.set_guarding_loop(true);
     client::share_attempt attempt(rules, record);
     if (attempt.needs_handler()) record.reject();
-    if (!attempt.needs_letter(nullptr)) return;
+    if (!ends_with_letter(attempt, nullptr)) return;
     const error result = below(2) == 0 ? error(client_errc::timed_out) : error();
     if (!start_letter(attempt, now(), result)) return;
     if (result) {
-      attempt.on_written(result, now());
-      REQUIRE(attempt.problem);
+      attempt.on_letter_ended(result, now());
+      REQUIRE(attempt.problem());
       return;
     }
     records_[at].has_letter = true;
-    attempt.on_written({}, now());
+    attempt.on_letter_ended({}, now());
     if (one.is_closing) return;  // closing has released the record before
     one.owed.emplace(at, decision::reject);
     ++records_[at].endings;

@@ -79,10 +79,10 @@ class share_user {
     for (const auto& one : results.log) log += one.line + '\n';
     decided.insert(decided.end(), results.decided.begin(), results.decided.end());
     problems.insert(problems.end(), results.problems.begin(), results.problems.end());
-    if (results.refusal) refusal = results.refusal;
+    if (results.rejection) refusal = results.rejection;
     if (!results.flushes.empty()) flushed_ = results.flushes.back().second;
-    if (results.given_up) given_up = results.given_up;
-    if (results.end) end = results.end;
+    if (results.skipped) given_up = results.skipped;
+    if (results.closed) end = results.closed;
   }
   void tick() {
     *is_woken_ = true;
@@ -110,9 +110,9 @@ class share_user {
     until([&, deadline = world_.now() + limit] { return !(out = poll_now(deadline)).empty(); }, limit);
     return out;
   }
-  void put_back(acquired_records taken) { queue_.put_back(std::move(taken), true); }
+  void put_back(acquired_records taken) { queue_.put_back(std::move(taken), client::taken_by::poll); }
   void subscribe(const std::set<std::string>& topics) {
-    queue_.keep(topics);
+    queue_.keep_only(topics);
     machine.subscribe(topics);
     tick();
   }
@@ -200,12 +200,19 @@ inline client::share_rules letter_rules(int attempts) {
   return {{.attempts = attempts, .dead_letters = {"dlq", {}, writer}}, "g"};
 }
 
-/// Writes the letter with this result, which the test then passes to on_written(). Returns false if the write has
+/// Ends the attempt's handler, and returns whether the record needs a letter.
+inline bool ends_with_letter(client::share_attempt& attempt, const std::exception_ptr& thrown,
+                             bool is_interrupted = false) {
+  attempt.on_handler_ended(thrown, is_interrupted);
+  return attempt.needs_letter();
+}
+
+/// Writes the letter with this result, which the test then passes to on_letter_ended(). Returns false if the write has
 /// failed at once instead, because writes are suspended.
 inline bool start_letter(client::share_attempt& attempt, steady_time now, const error& result) {
   next_letter_result() = result;
-  attempt.write(now, [&](const error& failure) {
-    if (next_letter_result()) attempt.on_written(failure, now);
+  attempt.write_letter(now, [&](const error& failure) {
+    if (next_letter_result()) attempt.on_letter_ended(failure, now);
   });
   return !next_letter_result();
 }

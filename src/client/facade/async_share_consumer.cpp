@@ -9,6 +9,7 @@
 #include "client/async/async_operation.hpp"
 #include "client/async/runtime_on_executor.hpp"
 #include "client/engine/share_engine.hpp"
+#include "client/loops/share/async_share_loop.hpp"
 
 namespace kafka::async {
 
@@ -79,7 +80,7 @@ class share_poll : public std::enable_shared_from_this<share_poll> {
   share_poll(std::shared_ptr<share_engine> engine, result_handler<acquired_records> handler, error* failure)
       : engine_(std::move(engine)),
         done_(client::async_operation<acquired_records>::open(*engine_, std::move(handler), failure)),
-        hears_problems_(failure != nullptr),
+        reports_problems_(failure != nullptr),
         timer_(client::strand_of(engine_->running())) {}
 
   void start(steady_time until) {
@@ -110,7 +111,7 @@ class share_poll : public std::enable_shared_from_this<share_poll> {
   }
   void attempt() {
     if (done_->over()) return;
-    if (auto outcome = delivery_->attempt(*engine_, {engine_->usual_demand(until_), hears_problems_}))
+    if (auto outcome = delivery_->attempt(*engine_, {engine_->usual_demand(until_), reports_problems_}))
       return finish(std::move(*outcome));
     engine_->on_ready(waker());
   }
@@ -124,7 +125,7 @@ class share_poll : public std::enable_shared_from_this<share_poll> {
   std::shared_ptr<share_engine> engine_;
   std::shared_ptr<client::async_operation<acquired_records>> done_;
   std::shared_ptr<poll_delivery> delivery_;
-  bool hears_problems_;
+  bool reports_problems_;
   steady_time until_ = never;
   boost::asio::steady_timer timer_;
 };
@@ -199,6 +200,10 @@ void share_consumer::set_poll_records_max(std::size_t count) noexcept {
 void share_consumer::wakeup() {
   engine_->wakeup_ready();
 }
+void share_consumer::stop() {
+  engine_->stop_loops();
+  engine_->interrupt_loop();
+}
 share_metrics share_consumer::metrics() const {
   return engine_->metrics();
 }
@@ -206,6 +211,23 @@ share_metrics share_consumer::metrics() const {
 void share_consumer::start_poll(const engine_ptr& engine, result_handler<acquired_records> handler,
                                 std::chrono::milliseconds timeout, error* failure) {
   std::make_shared<share_poll>(engine, std::move(handler), failure)->start(client::after(timeout));
+}
+
+void share_consumer::start_run(const engine_ptr& engine, plain_handler done, run_options options, any_handler handler,
+                               error* failure) {
+  error rejection;
+  if (options.concurrency == 0 || !handler) {
+    rejection = {client_errc::invalid_argument, "a handler and a concurrency of at least 1 are required"};
+  } else if (!engine->begin_poll()) {
+    rejection = {client_errc::invalid_state, "another poll is in progress"};
+  }
+  auto operation = client::async_operation<>::open(*engine, std::move(done), failure);
+  if (rejection) {
+    operation->fail(std::move(rejection));
+    return;
+  }
+  client::start_async_share_loop(engine, std::move(operation), {std::move(options.on_error), options.concurrency},
+                                 std::move(handler));
 }
 
 void share_consumer::start_flush(const engine_ptr& engine, result_handler<std::vector<decided_range>> handler,

@@ -51,13 +51,13 @@ class poll_permit {
 
 client::share_engine::poll_result poll_once(const std::shared_ptr<client::share_engine>& of,
                                             std::chrono::milliseconds timeout, const std::stop_token& stop,
-                                            bool hears_problems) {
+                                            bool reports_problems) {
   const poll_permit permit(of, "poll", false);
   if (permit.failure()) return {.failure = permit.failure()};
   client::share_engine& engine = permit.engine();
   const std::stop_callback wake(stop, [&] { engine.nudge(); });
   const steady_time until = timeout.count() <= 0 ? steady_time::min() : client::after(timeout);
-  return engine.poll({engine.usual_demand(), hears_problems}, until, [&] { return stop.stop_requested(); });
+  return engine.poll({engine.usual_demand(), reports_problems}, until, [&] { return stop.stop_requested(); });
 }
 
 }  // namespace

@@ -5,29 +5,39 @@
 #include <new>
 #include <span>
 
+#include "base/assertion.hpp"
+
 namespace kafka::client {
 
 namespace {
 
 using acquired_range = protocol::share_fetch_response::acquired_range;
 
-bool are_possible(const std::vector<acquired_range>& sorted) {
+bool is_valid(const acquired_range& range) noexcept {
+  if (range.last_offset < range.first_offset) return false;
+  // No broker locks that many offsets, and the reader needs the offset after the range.
+  return range.last_offset - range.first_offset <= INT32_MAX && range.last_offset != INT64_MAX;
+}
+
+bool are_valid_and_disjoint(const std::vector<acquired_range>& sorted) {
   std::int64_t last = -1;
   for (const acquired_range& one : sorted) {
-    if (one.first_offset <= last || one.last_offset < one.first_offset) return false;
-    if (one.last_offset - one.first_offset > INT32_MAX || one.last_offset == INT64_MAX) return false;
+    if (one.first_offset <= last || !is_valid(one)) return false;
     last = one.last_offset;
   }
   return true;
 }
 
-/// Merges adjacent ranges. Once a broker has split a batch, it lists each offset separately.
-std::span<acquired_range> joined(std::span<acquired_range> sorted) {
+bool extends(const acquired_range& next, const acquired_range& previous) noexcept {
+  return next.first_offset == previous.last_offset + 1 && next.delivery_count == previous.delivery_count;
+}
+
+/// Merges adjacent ranges in place. Once a broker has split a batch, it lists each offset separately.
+std::span<acquired_range> merge_adjacent(std::span<acquired_range> sorted) {
   std::size_t count = 0;
   for (const acquired_range& one : sorted) {
-    acquired_range* const last = count > 0 ? &sorted[count - 1] : nullptr;
-    if (last && last->last_offset + 1 == one.first_offset && last->delivery_count == one.delivery_count) {
-      last->last_offset = one.last_offset;
+    if (count > 0 && extends(one, sorted[count - 1])) {
+      sorted[count - 1].last_offset = one.last_offset;
     } else {
       sorted[count++] = one;
     }
@@ -44,59 +54,88 @@ class acquisition_reader {
   void read(const shared_bytes& records, protocol::read_limits limits, const opened_batches& opened) {
     protocol::record_batch_reader batches(records, limits);
     error corrupt;
+    std::int64_t corrupt_end = -1;
     for (auto step = batches.next(); step != protocol::batch_step::end; step = batches.next()) {
       if (step == protocol::batch_step::failed) {
         corrupt = batches.failure().reason;
-        corrupt_end_ = batches.failure().next_offset;
+        corrupt_end = batches.failure().next_offset;
         continue;
       }
       const protocol::record_batch& batch = batches.batch();
       // The last offset in a corrupt batch's header may be wrong, so the next batch determines its end.
-      if (corrupt) give_up(batch.base_offset(), std::exchange(corrupt, {}));
-      if (has_below(batch.next_offset()) && !batch.header().is_control()) {
-        if (const error bad = lease_records(batch, opened)) give_up(batch.next_offset(), bad);
-      }
-      answer_below(batch.next_offset(), acknowledged::gap);
+      if (corrupt) add_unreadable(batch.base_offset(), std::exchange(corrupt, {}));
+      read_batch(batch, opened);
       if (ranges_.empty()) return;
     }
-    if (corrupt) give_up(corrupt_end_, corrupt);
+    if (corrupt) add_unreadable(corrupt_end, corrupt);
     // Brokers also acquire offsets that compaction has removed, and send no batch for them. After damaged bytes,
     // however, the offsets may have records, which would be lost if they were acknowledged as gaps.
-    if (corrupt || batches.valid_bytes() != records.size())
-      give_up(INT64_MAX,
-              {client_errc::malformed_response, "the records were acquired but are missing from the response"});
-    answer_below(INT64_MAX, acknowledged::gap);
+    if (corrupt || batches.valid_bytes() != records.size()) {
+      add_unreadable(INT64_MAX,
+                     {client_errc::malformed_response, "the records were acquired but are missing from the response"});
+    }
+    add_without_records(INT64_MAX, acknowledgement::gap);
   }
 
  private:
-  [[nodiscard]] bool has_below(std::int64_t end) const {
+  [[nodiscard]] bool has_offsets_below(std::int64_t end) const {
     return !ranges_.empty() && ranges_.front().first_offset < end;
   }
 
-  void use_up(std::int64_t last) {
+  /// Removes the offsets up to `last` from the first range.
+  void advance_past(std::int64_t last) {
+    KAFKA_ASSERT(last <= ranges_.front().last_offset, "the reader advances within one range");
     ranges_.front().first_offset = last + 1;
     if (last == ranges_.front().last_offset) ranges_ = ranges_.subspan(1);
   }
 
-  void answer_below(std::int64_t end, acknowledged what) {
-    while (has_below(end)) {
-      out_.answered.push_back({ranges_.front().first_offset, std::min(ranges_.front().last_offset, end - 1), what});
-      use_up(out_.answered.back().last);
+  /// Acknowledges the acquired offsets below `end`.
+  void add_without_records(std::int64_t end, acknowledgement type) {
+    while (has_offsets_below(end)) {
+      const offset_span offsets{ranges_.front().first_offset, std::min(ranges_.front().last_offset, end - 1)};
+      out_.without_records.push_back({offsets, type});
+      advance_past(offsets.last);
     }
   }
 
-  /// Acknowledges the acquired offsets below `end`, which cannot be read. Corrupt records are rejected. Other
-  /// unreadable records are released, because another member may have the codec or the memory for them.
-  void give_up(std::int64_t end, const error& why) {
-    if (!has_below(end)) return;
+  /// The same for offsets that cannot be read. Corrupt records are rejected. Other unreadable records are released,
+  /// because another member may have the codec or the memory for them.
+  void add_unreadable(std::int64_t end, const error& why) {
+    if (!has_offsets_below(end)) return;
     const std::int64_t first = ranges_.front().first_offset;
-    const bool is_final = why == client_errc::corrupt_batch;
-    answer_below(end, is_final ? acknowledged::unreadable : acknowledged::unused);
-    out_.problems.push_back(why.with_context("offsets " + std::to_string(first) + " to " +
-                                             std::to_string(out_.answered.back().last) +
-                                             (is_final ? " are rejected" : " are released")));
+    const bool is_corrupt = why == client_errc::corrupt_batch;
+    add_without_records(end, is_corrupt ? acknowledgement::implicit_reject : acknowledgement::implicit_release);
+    const std::int64_t last = out_.without_records.back().offsets.last;
+    const std::string offsets = "offsets " + std::to_string(first) + " to " + std::to_string(last);
+    out_.problems.push_back(why.with_context(offsets + (is_corrupt ? " are rejected" : " are released")));
   }
 
+  void read_batch(const protocol::record_batch& batch, const opened_batches& opened) {
+    if (has_offsets_below(batch.next_offset()) && !batch.header().is_control()) {
+      if (const error bad = lease_records(batch, opened)) add_unreadable(batch.next_offset(), bad);
+    }
+    add_without_records(batch.next_offset(), acknowledgement::gap);
+  }
+
+  /// `cursor` is just past the record at `first`. Moves it past the records that follow without a gap, up to `limit`,
+  /// and returns the last offset of these.
+  static std::int64_t pass_consecutive(protocol::record_cursor& cursor, std::int64_t first, std::int64_t limit) {
+    std::int64_t last = first;
+    protocol::record_cursor ahead = cursor;
+    protocol::record_ref record;
+    while (last < limit) {
+      if (!ahead.next(record) || record.offset != last + 1) {
+        // `ahead` has read too far.
+        cursor.skip_checked(static_cast<std::size_t>(last - first));
+        return last;
+      }
+      ++last;
+    }
+    cursor = ahead;
+    return last;
+  }
+
+  /// Adds a share_lease for each run of acquired records in the batch.
   error lease_records(const protocol::record_batch& batch, const opened_batches& opened) {
     record_chunk chunk;
     try {
@@ -108,34 +147,29 @@ class acquisition_reader {
     chunk.partition = out_.from->key.second;
     chunk.leader_epoch = batch.header().partition_leader_epoch;
     chunk.timestamp_type = batch.header().timestamp_kind();
-    protocol::record_cursor walk = chunk.cursor = chunk.data.cursor();
-    protocol::record_ref record;
-    for (; has_below(batch.next_offset()) && walk.next(record); chunk.cursor = walk) {
+    protocol::record_cursor walk = chunk.data.cursor();
+    while (has_offsets_below(batch.next_offset())) {
+      chunk.cursor = walk;
+      protocol::record_ref record;
+      if (!walk.next(record)) break;
       const std::int64_t first = record.offset;
       if (first > batch.last_offset())
         return {client_errc::corrupt_batch, "a record's offset is after the last offset of its batch"};
-      answer_below(first, acknowledged::gap);
-      if (ranges_.empty() || first < ranges_.front().first_offset) continue;
-      const std::int64_t limit = std::min(ranges_.front().last_offset, batch.last_offset());
-      std::int64_t last = first;
-      protocol::record_cursor ahead = walk;
-      while (last < limit && ahead.next(record) && record.offset == last + 1) ++last;
-      if (last == limit) {
-        walk = ahead;
-      } else {  // `ahead` may have read past a gap in the offsets
-        walk.skip_checked(static_cast<std::size_t>(last - first));
-      }
+      add_without_records(first, acknowledgement::gap);
+      const bool is_acquired = has_offsets_below(first + 1);
+      if (!is_acquired) continue;
+
+      const acquired_range& range = ranges_.front();
+      const std::int64_t last = pass_consecutive(walk, first, std::min(range.last_offset, batch.last_offset()));
       chunk.count = static_cast<std::size_t>(last - first) + 1;
-      out_.records.push_back(
-          {std::make_shared<share_lease>(out_.from, first, chunk, ranges_.front().delivery_count), chunk});
-      use_up(last);
+      out_.records.push_back({std::make_shared<share_lease>(out_.from, first, chunk, range.delivery_count), chunk});
+      advance_past(last);
     }
     return walk.failure();
   }
 
   std::span<acquired_range> ranges_;
   acquisition& out_;
-  std::int64_t corrupt_end_ = -1;
 };
 
 }  // namespace
@@ -146,8 +180,8 @@ acquisition read_acquisition(protocol::share_fetch_response::partition& fetched,
   acquisition out;
   out.from = std::move(from);
   std::ranges::sort(fetched.acquired_records, {}, &acquired_range::first_offset);
-  if (are_possible(fetched.acquired_records)) {
-    acquisition_reader(joined(fetched.acquired_records), out).read(fetched.records, limits, opened);
+  if (are_valid_and_disjoint(fetched.acquired_records)) {
+    acquisition_reader(merge_adjacent(fetched.acquired_records), out).read(fetched.records, limits, opened);
   } else {
     out.problems.emplace_back(client_errc::malformed_response, "the acquired ranges overlap or are invalid");
   }

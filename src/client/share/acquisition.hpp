@@ -4,26 +4,20 @@
 #include <memory>
 #include <vector>
 
+#include "client/share/acknowledgement.hpp"
 #include "client/share/opened_batches.hpp"
 #include "client/share/share_lease.hpp"
 #include "protocol/messages/share_records.hpp"
 
 namespace kafka::client {
 
-/// An inclusive range of offsets, and their acknowledgement.
-struct acknowledged_span {
-  std::int64_t first = 0;
-  std::int64_t last = 0;
-  acknowledged what{};
-};
-
-/// The offsets that one response has acquired in one partition. Each offset is either in `records` or in `answered`,
-/// unless the acquired ranges are malformed.
+/// The offsets that one response has acquired in one partition. Each offset is either in `records` or in
+/// `without_records`, unless the acquired ranges are malformed.
 struct acquisition {
   std::shared_ptr<const share_lease::origin> from;
   std::vector<leased_chunk> records;
   /// Offsets without a readable record, which the client acknowledges itself.
-  std::vector<acknowledged_span> answered;
+  std::vector<acknowledged_span> without_records;
   std::vector<error> problems;
 };
 

@@ -13,7 +13,7 @@ namespace kafka::client {
 
 namespace {
 
-struct packed_batch {
+struct compressed_batch {
   protocol::record_batch batch;
   protocol::batch_records records = {};
   /// False if decompression has failed. The client's strand then repeats the decompression in opened_batches::open(),
@@ -24,8 +24,8 @@ struct packed_batch {
 };
 
 /// Appends the compressed batches that have acquired records.
-void find_packed(const protocol::share_fetch_response::partition& fetched, protocol::read_limits limits,
-                 std::vector<packed_batch>& out) {
+void find_compressed(const protocol::share_fetch_response::partition& fetched, protocol::read_limits limits,
+                     std::vector<compressed_batch>& out) {
   limits.checks_crc = false;  // read_acquisition checks the CRCs
   auto range = fetched.acquired_records.begin();
   const auto end = fetched.acquired_records.end();
@@ -33,8 +33,25 @@ void find_packed(const protocol::share_fetch_response::partition& fetched, proto
     const protocol::record_batch& batch = reader.batch();
     while (range != end && range->last_offset < batch.base_offset()) ++range;
     if (range == end) return;
-    if (batch.header().codec_id() != 0 && range->first_offset <= batch.last_offset()) out.push_back({batch});
+    const bool is_compressed = batch.header().codec_id() != 0;
+    const bool is_acquired = range->first_offset <= batch.last_offset();
+    if (is_compressed && is_acquired) out.push_back({batch});
   }
+}
+
+/// How many tasks are worth posting, besides the work of the calling thread.
+std::size_t count_helpers(const std::vector<compressed_batch>& batches, const work_outlet& workers) {
+  constexpr std::size_t executor_tasks_max = 16;
+  std::size_t portions = 0;
+  std::size_t bytes = 0;
+  for (const compressed_batch& one : batches) {
+    bytes += one.batch.bytes().size();
+    if (!workers.takes_fetched(bytes)) continue;
+    ++portions;
+    bytes = 0;
+  }
+  if (portions == 0) return 0;
+  return std::min(portions - 1, workers.takes_all() ? executor_tasks_max : workers.threads);
 }
 
 }  // namespace
@@ -42,10 +59,10 @@ void find_packed(const protocol::share_fetch_response::partition& fetched, proto
 struct opened_batches::work {
   /// Decompresses batches until none is left. A task that starts late finds no batch, and so does not use `pool`, which
   /// may be gone by then.
-  void take_part(buffer_pool* pool) {
+  void decompress_remaining(buffer_pool* pool) {
     std::unique_lock lock(mutex);
     while (begun < batches.size()) {
-      packed_batch& next = batches[begun++];
+      compressed_batch& next = batches[begun++];
       lock.unlock();
       try {
         next.is_open = !next.batch.open(*pool, next.records);
@@ -59,7 +76,7 @@ struct opened_batches::work {
 
   std::mutex mutex;
   std::condition_variable all_ended;
-  std::vector<packed_batch> batches;  // sorted by address
+  std::vector<compressed_batch> batches;  // sorted by address
   std::size_t begun = 0;
   std::size_t ended = 0;
 };
@@ -68,27 +85,18 @@ opened_batches::opened_batches(const protocol::share_fetch_response& response, p
                                buffer_pool& pool, const work_outlet& workers)
     : pool_(pool) {
   if (!workers.post) return;
-  std::vector<packed_batch> found;
+  std::vector<compressed_batch> found;
   for (const auto& topic : response.responses) {
-    for (const auto& one : topic.partitions) find_packed(one, limits, found);
+    for (const auto& one : topic.partitions) find_compressed(one, limits, found);
   }
-  std::size_t parts = 0;
-  std::size_t bytes = 0;
-  for (const packed_batch& one : found) {
-    bytes += one.batch.bytes().size();
-    if (!workers.takes_fetched(bytes)) continue;
-    ++parts;
-    bytes = 0;
-  }
-  if (parts < 2) return;
-  std::ranges::sort(found, {}, &packed_batch::address);
+  const std::size_t helpers = count_helpers(found, workers);
+  if (helpers == 0) return;
+  std::ranges::sort(found, {}, &compressed_batch::address);
   work_ = std::make_shared<work>();
   work_->batches = std::move(found);
-  constexpr std::size_t executor_tasks_max = 16;
-  for (std::size_t left = std::min(parts - 1, workers.takes_all() ? executor_tasks_max : workers.threads); left > 0;
-       --left)
-    workers.post([shared = work_, buffers = &pool] { shared->take_part(buffers); }, nullptr);
-  work_->take_part(&pool);
+  for (std::size_t posted = 0; posted < helpers; ++posted)
+    workers.post([shared = work_, buffers = &pool] { shared->decompress_remaining(buffers); }, nullptr);
+  work_->decompress_remaining(&pool);
   std::unique_lock lock(work_->mutex);
   work_->all_ended.wait(lock, [this] { return work_->ended == work_->batches.size(); });
 }
@@ -101,9 +109,9 @@ opened_batches::~opened_batches() {
 
 error opened_batches::open(const protocol::record_batch& batch, protocol::batch_records& out) const {
   if (!work_) return batch.open(pool_, out);
-  const auto found = std::ranges::lower_bound(work_->batches, batch.bytes().data(), {}, &packed_batch::address);
-  if (found == work_->batches.end() || found->address() != batch.bytes().data() || !found->is_open)
-    return batch.open(pool_, out);
+  const auto found = std::ranges::lower_bound(work_->batches, batch.bytes().data(), {}, &compressed_batch::address);
+  const bool is_listed = found != work_->batches.end() && found->address() == batch.bytes().data();
+  if (!is_listed || !found->is_open) return batch.open(pool_, out);
   out = found->records;
   return {};
 }

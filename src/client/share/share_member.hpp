@@ -24,8 +24,7 @@ class share_member {
   std::vector<node> on_reply(reply& answer);
 
   [[nodiscard]] bool awaits(request_id id) const noexcept { return request_ == id; }
-  [[nodiscard]] bool is_gone() const noexcept { return topics_.empty() && !may_be_known_; }
-  [[nodiscard]] const std::set<std::string>& topics() const noexcept { return topics_; }
+  [[nodiscard]] bool has_left() const noexcept { return topics_.empty() && !may_be_registered_; }
   [[nodiscard]] const std::set<share_key>& assignment() const noexcept { return assignment_; }
   /// Whether topics or assignment have changed since the last call.
   [[nodiscard]] bool take_change() noexcept { return std::exchange(has_changed_, false); }
@@ -37,25 +36,44 @@ class share_member {
   [[nodiscard]] error why_unassigned() const;
 
  private:
-  void on_heartbeat(const protocol::share_group_heartbeat_response& response);
+  [[nodiscard]] std::chrono::milliseconds request_timeout() const noexcept;
+  [[nodiscard]] std::chrono::milliseconds time_to_next_heartbeat() const noexcept;
+  /// Whether the error ends the subscription. All other errors are retried.
+  [[nodiscard]] bool is_permanent(const error& why) const noexcept;
+
+  void find_coordinator(const attached_machine::turn& core);
+  void send_heartbeat(const attached_machine::turn& core);
+  std::vector<node> on_coordinator_response(const protocol::find_coordinator_response& response, const reply& answer);
+  void on_heartbeat_response(const protocol::share_group_heartbeat_response& response, const reply& answer);
+  void on_heartbeat_accepted(const protocol::share_group_heartbeat_response& response);
   void on_failure(const error& why);
+  void on_rejected(const error& why);
   void end_membership() noexcept;
+
+  /// The member epochs with which a heartbeat joins and leaves the group.
+  static constexpr std::int32_t joining_epoch = 0;
+  static constexpr std::int32_t leaving_epoch = -1;
+  static constexpr std::int32_t no_coordinator = -1;
 
   share_context& context_;
   std::set<std::string> topics_;
+  steady_time subscribed_at_{};
   std::set<share_key> assignment_;
   bool has_changed_ = false;
+  /// The member has had a partition since it subscribed.
   bool was_assigned_ = false;
-  std::int32_t coordinator_ = -1;
-  std::int32_t epoch_ = 0;
-  std::int32_t sent_epoch_ = 0;
-  bool may_be_known_ = false;
-  /// The next heartbeat has all fields, so that its response has the assignment.
-  bool sends_all_ = true;
+
+  std::int32_t coordinator_ = no_coordinator;
+  std::int32_t epoch_ = joining_epoch;
+  /// A heartbeat has been sent, so the member must leave even if it never got a response.
+  bool may_be_registered_ = false;
+  std::chrono::milliseconds heartbeat_interval_{0};
+
   request_id request_ = 0;
+  std::int32_t sent_epoch_ = joining_epoch;
+  /// The next heartbeat has all fields, so that its response has the assignment.
+  bool needs_full_heartbeat_ = true;
   steady_time send_at_{};
-  steady_time subscribed_at_{};
-  std::chrono::milliseconds interval_{0};
   error failure_;
   unsigned failures_ = 0;
 };

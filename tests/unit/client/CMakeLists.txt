@@ -85,6 +85,7 @@ if(NOT KAFKA_SANITIZE MATCHES "thread")  # these have one thread
     produce/transaction_test.cpp
     progress/commit_schedule_test.cpp
     share/acquisition_test.cpp
+    share/share_failure_rules_test.cpp
     share/share_ledger_test.cpp)
   target_sources(unit_config PRIVATE
     config/config_table_test.cpp

@@ -9,7 +9,10 @@
 
 #include <kafka/share_consumer.hpp>
 
-#include "client/loops/share/share_loop.hpp"
+#include "client/loops/share/demand_estimate.hpp"
+#include "client/loops/share/share_loop_end.hpp"
+#include "client/loops/share/share_supply.hpp"
+#include "client/progress/failure_rules.hpp"
 #include "client/progress/loop_options.hpp"
 
 namespace kafka::client {
@@ -27,22 +30,29 @@ class share_workers {
   /// Calls `each` on `threads` threads, including the calling thread, and waits for all of them.
   void on_threads(std::size_t threads, const std::function<void()>& each) noexcept;
   void work() noexcept;
+  void work_through(share_supply& supply, demand_estimate& estimate);
   /// Returns the records of the last poll, and polls first if they are used up. Returns null when the loop must end.
-  [[nodiscard]] std::shared_ptr<share_supply> next_supply(const share_appetite& appetite);
-  /// Calls the handler and applies the failure policy. Returns false if the handler or its dead letter has failed.
+  [[nodiscard]] std::shared_ptr<share_supply> next_supply(const demand_estimate& estimate);
+  void poll(const demand_estimate& estimate);
+
+  /// Calls the handler and applies the failure policy. Returns false if there was something to report.
   bool handle(const acquired_record& record);
-  /// Waits for the stop and then for its deadline. It has a thread of its own, because all others may be in handlers.
+  void write_letter(share_attempt& attempt);
+
+  /// Waits for the stop and then for stop_timeout. It has a thread of its own, because all others may be in handlers.
   void watch_deadline() noexcept;
-  /// Called after the workers have ended. Sends the acknowledgements, and handles the records that must not be released
-  /// because they may be at their last delivery attempt. Returns the error of a flush that did not complete.
-  [[nodiscard]] error finish() noexcept;
-  void save_waiting() noexcept;
+  /// Takes the steps of share_loop_end, after the workers have ended.
+  void take_final_steps() noexcept;
+  /// Returns false after an exception.
+  [[nodiscard]] bool try_final_steps() noexcept;
+  void handle_last_deliveries(share_supply& supply);
+
   /// Passes the error to `on_error`, or logs it if there is no such handler. An exception from `on_error` goes to
   /// fail().
   void report(const error& problem);
   /// Makes all threads stop. run() rethrows the first exception that was passed here.
   void fail(std::exception_ptr thrown) noexcept;
-  [[nodiscard]] bool is_over() const noexcept {
+  [[nodiscard]] bool must_stop() const noexcept {
     return has_failed_ || options_.stop.stop_requested() || engine_.loops_stopped() || engine_.is_closed();
   }
 
@@ -51,7 +61,8 @@ class share_workers {
   const loop_options& options_;
   const share_rules rules_{engine_.config().on_failure, engine_.config().group_id};
   const bool guards_ = is_on(rules_.policy) || handler_.takes_token();
-  loop_ending ending_{engine_.config()};
+  share_loop_stop stop_{engine_.config()};
+  share_loop_end end_{engine_, stop_, static_cast<bool>(options_.on_error)};
   std::atomic<std::size_t> free_threads_{0};
   std::mutex polling_;  // guards supply_
   std::shared_ptr<share_supply> supply_;

@@ -38,9 +38,9 @@ struct share_response {
       for (; first <= last; ++first) out.at(static_cast<std::size_t>(first)) = static_cast<char>(with);
     };
     for (const auto& one : got.records) mark(one.first_offset(), one.lease->last_offset(), '0' + one.lease->deliveries);
-    const std::map<acknowledged, char> letters{
-        {acknowledged::gap, 'g'}, {acknowledged::unused, 'r'}, {acknowledged::unreadable, 'j'}};
-    for (const auto& one : got.answered) mark(one.first, one.last, letters.at(one.what));
+    const std::map<acknowledgement, char> letters{
+        {acknowledgement::gap, 'g'}, {acknowledgement::implicit_release, 'r'}, {acknowledgement::implicit_reject, 'j'}};
+    for (const auto& one : got.without_records) mark(one.offsets.first, one.offsets.last, letters.at(one.type));
     return out.erase(out.find_last_not_of(' ') + 1).append(got.problems.size(), '!');
   }
 

@@ -18,34 +18,39 @@ struct held_locks {
     chunk.count = count;
     auto lease = std::make_shared<share_lease>(from, first, chunk, deliveries);
     ledger.add({from, {{lease, chunk}}, {}, {}}, context.now, 30s);
-    REQUIRE(lease->show(lease->last_offset()));
+    REQUIRE(lease->hand_out(lease->last_offset()));
     return lease;
   }
-  void accept(std::int64_t offset) { acquire(offset)->decide(offset, 1, acknowledged::accept); }
+  void accept(std::int64_t offset) { acquire(offset)->acknowledge(offset, 1, record_state::accept); }
   /// The offsets in the next request, a digit each.
   std::string send() {
     ledger.collect(false);
     std::string out;
-    for (const auto& [key, spans] : ledger.send()) {
+    for (const auto& [key, spans] : queue.take_for_request()) {
       for (const auto& one : spans) {
         for (auto offset = one.first_offset; offset <= one.last_offset; ++offset) out += std::to_string(offset);
       }
     }
     return out;
   }
-  bool respond(const error& result) { return ledger.on_answer({{share_key(), result}}, context.now, 30s); }
+  /// Returns whether the next request must back off.
+  bool respond(const error& result) {
+    const auto next = queue.on_response({{share_key(), result}}, context.now, 30s);
+    return next == acknowledgement_queue::next_request::after_backoff;
+  }
 
   share_context context{{}, std::make_shared<share_link>([] {}, 0), random_source(1)};
-  share_ledger ledger{context, 1};
+  acknowledgement_queue queue{context};
+  share_ledger ledger{context, queue};
 };
 
 TEST_CASE_METHOD(held_locks, "acknowledgements that were rejected together are sent again one acquisition at a time") {
   const broker_errc code = GENERATE(broker_errc::invalid_record_state, broker_errc::invalid_request);
   for (const int offset : {1, 2}) accept(offset);
   REQUIRE(send() == "12");
-  CHECK(ledger.delays_flush(1));
+  CHECK(queue.delays_flush(1));
   CHECK_FALSE(respond(code));
-  CHECK(ledger.repeats());
+  CHECK(queue.has_retries());
   for (const int offset : {0, 1, 2, 3}) {
     if (offset < 2) accept(3 * offset);  // new ones, before and after those
     REQUIRE(send() == std::to_string(offset));
@@ -60,10 +65,10 @@ TEST_CASE_METHOD(held_locks, "a redelivery ends only the locks whose acknowledge
   const auto [offset, partition, is_lost] = GENERATE(table<int, int, bool>(
       {{0, 0, false}, {1, 0, false}, {2, 0, true}, {3, 0, true}, {4, 0, false}, {2, 1, false}, {3, 1, false}}));
   const auto lease = acquire(1, 3);
-  lease->decide(1, 1, acknowledged::release);
+  lease->acknowledge(1, 1, record_state::release);
   REQUIRE(send() == "1");
   respond({});
-  lease->decide(2, 1, acknowledged::accept);
+  lease->acknowledge(2, 1, record_state::accept);
   ledger.collect(false);
   acquire(offset, 1, 2, partition);
   CHECK(send() == (is_lost ? "" : "2"));
@@ -74,7 +79,7 @@ TEST_CASE_METHOD(held_locks, "a former leader's response to an acknowledgement o
                                     broker_errc::unknown_topic_or_partition, broker_errc::unknown_topic_id);
   const auto lease = acquire(0, 2);
   SECTION("acknowledgement") {
-    lease->decide(0, 1, acknowledged::accept);
+    lease->acknowledge(0, 1, record_state::accept);
   }
   SECTION("renewal") {
     context.now += 10s;
@@ -82,7 +87,7 @@ TEST_CASE_METHOD(held_locks, "a former leader's response to an acknowledgement o
   REQUIRE_FALSE(send().empty());
   CHECK_FALSE(respond(code));
   CHECK(lease->is_lost);
-  CHECK(ledger.first_undecided({}) == INT64_MAX);
+  CHECK(ledger.first_unacknowledged({}) == INT64_MAX);
   CHECK(context.out.problems.empty());
 }
 
@@ -91,7 +96,7 @@ TEST_CASE_METHOD(held_locks, "an acknowledgement is retried until its lock expir
   for (int attempt = 0; attempt < 2; ++attempt, context.now += 15s) {
     REQUIRE(send() == "0");
     CHECK(respond(broker_errc::request_timed_out));
-    CHECK(ledger.repeats());
+    CHECK(queue.has_retries());
   }
   CHECK(send().empty());
   CHECK(context.out.decided.at(0).failure.outcome() == write_outcome::unknown);
@@ -100,20 +105,20 @@ TEST_CASE_METHOD(held_locks, "an acknowledgement is retried until its lock expir
 TEST_CASE_METHOD(held_locks, "a retry has no backoff only if the delivery is certainly the last") {
   const auto [deliveries, count, limit, is_last] = GENERATE(table<int, unsigned, int, bool>(
       {{5, 1, 5, true}, {2, 2, 2, true}, {6, 1, 5, false}, {5, 2, 5, false}, {5, 1, 6, false}, {5, 1, 0, false}}));
-  context.link->confirmed_limit = limit;
-  acquire(0, count, deliveries)->decide(0, 1, acknowledged::retry);
+  context.link->limit.confirm(limit);
+  acquire(0, count, deliveries)->acknowledge(0, 1, record_state::retry);
   CHECK(send() == (is_last ? "0" : ""));
 }
 
 TEST_CASE_METHOD(held_locks, "the backoff of a retry stays at its maximum after many attempts") {
-  acquire(0, 1, 100)->decide(0, 1, acknowledged::retry);
+  acquire(0, 1, 100)->acknowledge(0, 1, record_state::retry);
   CHECK(send().empty());
 }
 
 TEST_CASE_METHOD(held_locks, "an acknowledgement fails with the first reason for the loss of its lock") {
   accept(0);
   ledger.collect(false);
-  ledger.lose([](const auto&) { return error(client_errc::connection_lost); });
+  ledger.lose_locks([](const auto&) { return error(client_errc::connection_lost); });
   acquire(0, 1, 2);
   CHECK(send().empty());
   CHECK(context.out.decided.at(0).failure == client_errc::connection_lost);

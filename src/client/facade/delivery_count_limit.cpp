@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lets a share consumer write failed records to a dead-letter topic, for brokers that cannot do so themselves.
+// kafka::delivery_count_limit, on top of the public calls of kafka::admin.
 #include <charconv>
 
 #include <kafka/admin.hpp>
-#include <kafka/producer.hpp>
 #include <kafka/share_consumer.hpp>
 
 #include "base/construct.hpp"
-#include "client/loops/share/share_loop.hpp"
 
 namespace kafka {
 

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+// For a handler that throws on the record's last delivery, these rules give:
+//
+// | failure policy | verdict | the record |
+// |---|---|---|
+// | none | redeliver | is released, so the group skips it |
+// | with dead letters | dead_letter, end_loop | gets its letter, and is then rejected |
+// | with dead letters | retry, wait | stays locked and is retried here; if the loop is ending, it gets its letter |
+// | without dead letters | retry, wait | stays locked and is retried here |
+// | without dead letters | end_loop | stays locked for the next loop; close() releases it and returns an error |
+//
+// By default, the policy allows as many attempts as the group allows deliveries. So `retry` occurs on the last delivery
+// only if failure_policy::attempts is higher.
+#include "client/share/share_failure_rules.hpp"
+
+#include <functional>
+#include <string>
+
+#include "client/progress/failure_rules.hpp"
+
+namespace kafka::client {
+
+namespace {
+
+int attempts_allowed(const failure_policy& policy, int known_limit) noexcept {
+  if (policy.attempts > 0) return policy.attempts;
+  return known_limit != 0 ? known_limit : default_delivery_limit;
+}
+
+share_judgement ask_policy(const unfinished_record& unfinished, const failure_policy& given, int known_limit) {
+  failure_policy policy{.attempts = attempts_allowed(given, known_limit), .dead_letters = given.dead_letters};
+  // A copy of the function would have state of its own.
+  if (given.classify) policy.classify = std::cref(given.classify);
+
+  // To the policy, a release is a failure like any other.
+  std::exception_ptr thrown = unfinished.cause.thrown;
+  if (!thrown) thrown = std::make_exception_ptr(error(client_errc::handler_failed, std::string(unfinished.cause.text)));
+
+  failure_count count{.attempts = unfinished.attempt - 1};
+  // The verdict's wait is not used, because share_ledger times all retries.
+  const failure_verdict verdict = judge_failure(policy, unfinished.record, thrown, count, 0);
+  if (verdict.next == failure_verdict::step::stop) return {share_verdict::end_loop, verdict.thrown};
+  if (verdict.next == failure_verdict::step::write_letter) return {share_verdict::dead_letter};
+  const bool has_used_attempt = count.attempts == unfinished.attempt;
+  return {has_used_attempt ? share_verdict::retry : share_verdict::wait};
+}
+
+/// Whether no further call of the handler in this loop can be relied on.
+bool is_ending(share_verdict verdict, member_phase phase) noexcept {
+  if (phase != member_phase::running) return true;
+  return verdict == share_verdict::end_loop || verdict == share_verdict::leave;
+}
+
+record_fate fate_without_letter(share_verdict verdict, delivery_stage stage, bool has_letters) noexcept {
+  const bool may_be_last = stage == delivery_stage::may_be_last || stage == delivery_stage::last;
+  switch (verdict) {
+    case share_verdict::retry:
+      // Only the first retry goes back to the group, where another member may succeed. The later ones stay here, so
+      // that the group has deliveries left if this member dies.
+      if (stage == delivery_stage::first) return record_fate::release_after_backoff;
+      return record_fate::keep_for_next_attempt;
+
+    case share_verdict::wait:
+      return record_fate::keep_for_same_attempt;
+
+    case share_verdict::end_loop:
+      if (may_be_last) return record_fate::keep_for_next_loop;
+      // A loop that is restarted after each fatal error must not drive a good record to its last delivery, and so
+      // into the dead-letter topic.
+      if (has_letters && stage == delivery_stage::next_may_be_last) return record_fate::keep_for_next_loop;
+      return record_fate::release;
+
+    case share_verdict::leave:
+      if (may_be_last) return record_fate::keep_for_next_loop;
+      return record_fate::release_after_backoff;
+
+    case share_verdict::redeliver:
+    default:
+      // On the last delivery, this makes the group skip the record.
+      return record_fate::release_after_backoff;
+  }
+}
+
+}  // namespace
+
+share_judgement judge_unfinished(const unfinished_record& unfinished, const failure_policy& policy, int known_limit,
+                                 member_phase phase) {
+  if (unfinished.how == handler_end::rejected && !has_dead_letters(policy)) return {share_verdict::reject};
+  // Closing releases the record whatever the policy says, so a letter could be followed by another delivery.
+  if (phase == member_phase::closed) return {share_verdict::leave};
+  switch (unfinished.how) {
+    case handler_end::interrupted:
+      return {share_verdict::leave};
+    case handler_end::rejected:
+    case handler_end::not_called:
+      return {share_verdict::dead_letter};
+    case handler_end::failed:
+      break;
+  }
+  if (!is_on(policy)) return {share_verdict::redeliver};
+  return ask_policy(unfinished, policy, known_limit);
+}
+
+record_fate fate_of(share_verdict verdict, delivery_stage stage, member_phase phase, bool has_letters) noexcept {
+  if (verdict == share_verdict::reject) return record_fate::reject;
+  if (verdict == share_verdict::dead_letter) return record_fate::letter_then_reject;
+
+  // A member that ends leaves the record to another delivery. If there is none, only a dead letter can save the
+  // record, whatever has made the handler fail.
+  if (has_letters && is_ending(verdict, phase)) {
+    if (stage == delivery_stage::last) return record_fate::letter_then_reject;
+    // While the consumer is open, a delivery that only may be the last is kept instead.
+    if (stage == delivery_stage::may_be_last && phase == member_phase::closed) return record_fate::letter_then_release;
+  }
+  return fate_without_letter(verdict, stage, has_letters);
+}
+
+}  // namespace kafka::client

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/share/share_letter.hpp"
+
+#include <utility>
+
+#include "base/assertion.hpp"
+#include "client/progress/failure_rules.hpp"
+
+namespace kafka::client {
+
+std::shared_ptr<const letter_write> start_letter(std::shared_ptr<share_link> link, const dead_letter_topic& to,
+                                                 const record_view& failed, const letter_reason& why,
+                                                 letter_callback done) {
+  KAFKA_ASSERT(to.writer != nullptr, "a share consumer rejects a dead-letter topic without a producer");
+  const auto write = std::make_shared<letter_write>();
+  const auto on_result = [write, link = std::move(link), done = std::move(done),
+                          hold = to.writer->hold()](const error& failure) {
+    if (failure) {
+      write->failure = failure;
+      write->state = letter_state::failed;
+    } else {
+      ++link->letters_written;
+      write->state = letter_state::written;
+    }
+    link->wake();
+    done(failure);
+  };
+  try {
+    write_letter(to, make_letter(to, failed, why), on_result);
+  } catch (...) {
+    on_result(cause_of(std::current_exception()));
+  }
+  return write;
+}
+
+}  // namespace kafka::client
