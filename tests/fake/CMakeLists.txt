@@ -103,7 +103,8 @@ kafka_add_test(fake_clients VIRTUAL_TIME SOURCES
     share_loop_test.cpp
     share_limit_test.cpp
     share_policy_test.cpp
-    telemetry_test.cpp)
+    telemetry_test.cpp
+    whole_programs_test.cpp)
 if(KAFKA_HAVE_TLS)
   target_sources(fake_clients PRIVATE client_security_test.cpp rejected_logins_test.cpp)
 endif()
