@@ -292,6 +292,21 @@ TEST_CASE_METHOD(expiring_tombstones, "a follower that is current doubts no gap,
   copy();
 }
 
+TEST_CASE_METHOD(expiring_tombstones, "an old copy takes no transaction marker for an expired tombstone") {
+  append("a", old);
+  copy();
+  producer writer({.bootstrap_servers = source.bootstrap_servers(), .transactional_id = "job"});
+  writer.init_transactions();
+  for (const char* key : {"b", "c"}) {
+    writer.begin();
+    writer.send({.topic = "t", .key = key, .value = key, .timestamp = old});
+    writer.commit();
+  }
+  pass(70);
+  copy();
+  CHECK(read(target) == "abc");
+}
+
 TEST_CASE_METHOD(expiring_tombstones, "a young record lets an old copy continue, even if it is aborted") {
   append("a", old);
   copy();

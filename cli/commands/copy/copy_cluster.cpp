@@ -89,12 +89,17 @@ void copy_cluster::scan(const partition_spans& spans, const record_visitor& visi
   consumer_config config = scan_config(reader_config());
   config.read_committed = end == up_to::last_stable;
   consumer reader = kept && *kept ? *std::exchange(*kept, std::nullopt) : consumer(config);
+  scan_with(reader, spans, visit, failed);
+  if (kept) kept->emplace(std::move(reader)).unsubscribe();
+}
+
+void copy_cluster::scan_with(consumer& reader, const partition_spans& spans, const record_visitor& visit,
+                             topic_failures* failed) {
   const auto on_failure = [this, failed](const error& failure) {
     if (!failure.partition()) check(failure);
     passes(failure, failure.partition()->topic, failed);
   };
   scan_spans(reader, admin, spans, {.on_record = visit, .on_failure = on_failure}, options.timeout, interrupted_);
-  if (kept) kept->emplace(std::move(reader)).unsubscribe();
 }
 
 void copy_cluster::check_stalls(const consumer& reader) const {

@@ -46,6 +46,8 @@ class copy_cluster {
   /// is given, the consumer is stored there, so that the next scan with the same `kept` needs no new connections.
   void scan(const partition_spans& spans, const record_visitor& visit, topic_failures* failed = nullptr,
             up_to end = up_to::last_stable, std::optional<consumer>* kept = nullptr);
+  /// The same with the caller's consumer, which must have a scan_config().
+  void scan_with(consumer& reader, const partition_spans& spans, const record_visitor& visit, topic_failures* failed);
   /// The offset of the first committed record of each span that has one.
   [[nodiscard]] std::map<topic_partition, std::int64_t> first_records(const partition_spans& spans,
                                                                       topic_failures* failed = nullptr);

@@ -10,6 +10,7 @@
 #include "cli/commands/copy/unlisted_records.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
+#include "client/facade/tool_consumer.hpp"
 
 namespace kafka::cli::copying {
 namespace {
@@ -209,7 +210,8 @@ void copy_session::copy(const record_view& record, const destination& to) {
                                                          record.timestamp(), record.timestamp_type());
   };
   if (to.limits && !(to.limits->take(record.partition(), record.offset()) && is_in_time())) {
-    if (!std::exchange(part.is_held, true)) (void)advance(*to.topic, part, std::min(record.offset(), part.end));
+    if (!std::exchange(part.is_held, true))
+      (void)advance(*to.topic, record.partition(), std::min(record.offset(), part.end));
     return;
   }
   if (to.topic->forwarded.contains(record, to.topic->forwarded.oldest_original(record.partition()))) {
@@ -222,7 +224,8 @@ void copy_session::copy(const record_view& record, const destination& to) {
   }
   schemas_.check(*to.topic, record, to.topic->found);
   to.topic->check_record(record);
-  if (part.tombstones.doubts(record.offset(), polled_at_)) to.topic->doubt_tombstones();
+  const auto last_gap_end = [&] { return client::tool_consumer::last_gap_end(reader_, record.to_topic_partition()); };
+  if (part.tombstones.doubts(record.offset(), polled_at_, last_gap_end)) to.topic->doubt_tombstones();
   if (!to.topic->found.empty() && !survives_findings(*to.topic)) return;
   part.tombstones.note_record(record.offset(), record.timestamp(), polled_at_);
   if (std::exchange(part.is_held, false)) part.page.complete_from = record.offset();
@@ -248,8 +251,12 @@ void copy_session::make_room() {
   commit();
 }
 
-bool copy_session::advance(topic_copy& topic, partition_copy& part, std::int64_t next) {
-  if (part.tombstones.doubts(next, wall_clock_now())) {
+bool copy_session::advance(topic_copy& topic, std::int32_t partition, std::int64_t next) {
+  partition_copy& part = topic.partitions.at(partition);
+  const auto last_gap_end = [&] {
+    return client::tool_consumer::last_gap_end(reader_, {topic.source.name, partition});
+  };
+  if (part.tombstones.doubts(next, wall_clock_now(), last_gap_end)) {
     topic.doubt_tombstones();
     if (!survives_findings(topic)) return false;
   }
@@ -266,7 +273,7 @@ void copy_session::note_positions() {
       const auto reached = reader_.position_of(where);
       if (!reached || ids_differ(reader_.topic_id_of(where), part.page.source_id)) continue;
       if (limits != limits_.end()) limits->second.set_position(number, *reached);
-      if (!part.is_held && !advance(*topic, part, job_.options.follows ? *reached : std::min(*reached, part.end)))
+      if (!part.is_held && !advance(*topic, number, job_.options.follows ? *reached : std::min(*reached, part.end)))
         break;
     }
     pause_finished(topic->source.name);

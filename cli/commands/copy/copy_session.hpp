@@ -58,7 +58,7 @@ class copy_session {
   /// Commits the records that were read so far, and then stops copying the topic because of `cause`.
   void give_up(topic_copy& topic, const std::string& cause);
   /// Advances the progress past offsets without a record to copy. Returns false if that ends the topic instead.
-  [[nodiscard]] bool advance(topic_copy& topic, partition_copy& part, std::int64_t next);
+  [[nodiscard]] bool advance(topic_copy& topic, std::int32_t partition, std::int64_t next);
   /// Advances each partition's progress (`page.next`) to the consumer's position, past offsets without a committed
   /// record. The progress passes neither the end of the range nor a record that was left out as outside the range. All
   /// polled records must have been passed to copy().

@@ -11,6 +11,7 @@
 #include "cli/session/topic_codec.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
+#include "client/facade/tool_consumer.hpp"
 
 namespace kafka::cli::copying {
 namespace {
@@ -240,23 +241,31 @@ void check_tombstones(copy_job& job) {
         next_records[{topic->source.name, number}] = {part.page.next, part.likely_end};
     }
   }
-  partition_spans unsafe = next_records;
-  const auto note = [&](const topic_partition& where, const record_view& record) {
+  if (next_records.empty()) return;
+  consumer_config config = scan_config(job.source.reader_config());
+  config.read_committed = false;
+  consumer reader(std::move(config));
+  // Up to these offsets, no tombstone is missing. A partition that is known to be safe has no entry.
+  std::map<topic_partition, std::int64_t> complete_to;
+  for (const auto& [where, span] : next_records) complete_to[where] = span.from;
+  const auto has_gap = [&](const topic_partition& where) {
+    return client::tool_consumer::last_gap_end(reader, where) > complete_to.at(where);
+  };
+  const auto on_record = [&](const topic_partition& where, const record_view& record) {
     topic_copy& topic = job.topics.at(where.topic);
-    offset_span& unread = unsafe.at(where);
-    if (record.offset() != unread.from) return false;
-    if (record.offset() == next_records.at(where).from)
+    if (record.offset() > complete_to.at(where) && has_gap(where)) return false;
+    if (complete_to.at(where) == next_records.at(where).from)
       topic.next_record_times[where.partition] = std::min(record.timestamp(), wall_clock_now());
-    ++unread.from;
-    if (is_recent(topic, record.timestamp())) unread.from = unread.to;
-    return unread.from < unread.to;
+    complete_to[where] = record.offset() + 1;
+    if (is_recent(topic, record.timestamp())) complete_to.erase(where);
+    return complete_to.contains(where);
   };
   topic_failures failed;
-  job.source.scan(next_records, note, &failed, copy_cluster::up_to::high_watermark);
+  job.source.scan_with(reader, next_records, on_record, &failed);
   job.end(job.source, failed);
   std::set<std::string> names;
-  for (const auto& [where, unread] : unsafe) {
-    if (unread.from < unread.to) names.insert(where.topic);
+  for (const auto& [where, offset] : complete_to) {
+    if (offset < next_records.at(where).to && has_gap(where)) names.insert(where.topic);
   }
   for (const std::string& name : names) job.topics.at(name).doubt_tombstones();
 }

@@ -11,8 +11,8 @@
 namespace kafka::cli::copying {
 
 /// Tells whether the reader of a compacted partition may have missed a tombstone. Compaction removes one without a
-/// trace, but no sooner than delete.retention.ms after it has removed the key's earlier records. So offsets without a
-/// record are harmless as long as the copy was current within that time. Pure.
+/// trace, but no sooner than delete.retention.ms after it has removed the key's earlier records. So gaps in the log
+/// are harmless as long as the copy was current within that time. Pure.
 class tombstone_watch {
  public:
   /// It takes two compactions to remove a tombstone, and a follower may look up the ends only every 30 seconds.
@@ -31,9 +31,15 @@ class tombstone_watch {
     return current_at_ - stored > retention_ms_ / 8;
   }
 
-  /// Whether it is unsafe to continue at `offset`. True only once.
-  [[nodiscard]] bool doubts(std::int64_t offset, timestamp_ms now) noexcept {
-    return offset > next_ && now - current_at_ > retention_ms_ && !std::exchange(has_doubted_, true);
+  /// Whether it is unsafe to continue at `offset`. True only once. `last_gap_end` returns what tool_consumer's function
+  /// of that name does, and is rarely called.
+  template <class Lookup>
+  [[nodiscard]] bool doubts(std::int64_t offset, timestamp_ms now, const Lookup& last_gap_end) {
+    const bool skips_offsets = offset > next_;
+    const bool is_behind = now - current_at_ > retention_ms_;
+    if (has_doubted_ || !skips_offsets || !is_behind) return false;
+    has_doubted_ = last_gap_end() > next_;
+    return has_doubted_;
   }
 
   /// The log had not got beyond `offset` at this time.
