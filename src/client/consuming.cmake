@@ -23,16 +23,16 @@ kafka_sources(asio_kafka_consumer_fast GROUP loops
   facade/consumer.cpp
   loops/transactional_loop.cpp
   facade/transactional_processor.cpp
-  loops/consumer_loop.cpp
-  loops/consumer_workers.cpp
-  loops/consumer_workers_threads.cpp
+  loops/sequential/consumer_loop.cpp
+  loops/parallel/consumer_workers.cpp
+  loops/parallel/consumer_workers_threads.cpp
   loops/kept_batch.cpp
   loops/loop_control.cpp
-  loops/parallel_loop.cpp
-  loops/parallel_loop_failures.cpp
-  loops/parallel_loop_reading.cpp
-  loops/poll_in_hand.cpp
-  loops/poll_in_hand_failures.cpp
+  loops/parallel/parallel_loop.cpp
+  loops/parallel/parallel_loop_failures.cpp
+  loops/parallel/parallel_loop_polling.cpp
+  loops/sequential/current_poll.cpp
+  loops/sequential/failed_partitions.cpp
   progress/key_schedule.cpp)
 kafka_sources(asio_kafka_consumer_cold GROUP failures
   progress/failure_rules.cpp
@@ -45,5 +45,5 @@ kafka_sources(asio_kafka_more_async_fast GROUP async
   facade/async_poll.cpp
   facade/async_producer.cpp
   loops/async_run.cpp
-  loops/async_run_concurrent.cpp
+  loops/parallel/async_run_concurrent.cpp
   facade/async_send_all.cpp)

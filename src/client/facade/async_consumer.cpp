@@ -12,7 +12,7 @@
 #include "client/engine/consumer_arguments.hpp"
 #include "client/engine/consumer_engine.hpp"
 #include "client/facade/consumer_offset_queries.hpp"
-#include "client/loops/consumer_loop.hpp"
+#include "client/loops/sequential/consumer_loop.hpp"
 
 namespace kafka::async {
 

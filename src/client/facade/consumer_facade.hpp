@@ -11,8 +11,8 @@
 #include "client/engine/consumer_arguments.hpp"
 #include "client/engine/consumer_engine.hpp"
 #include "client/facade/close_failure.hpp"
-#include "client/loops/consumer_loop.hpp"
-#include "client/loops/consumer_workers.hpp"
+#include "client/loops/sequential/consumer_loop.hpp"
+#include "client/loops/parallel/consumer_workers.hpp"
 #include "client/runtime/inherited.hpp"
 #include "system/wakeup_pipe.hpp"
 

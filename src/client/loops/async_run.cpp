@@ -12,7 +12,7 @@
 #include <optional>
 #include <utility>
 
-#include "client/loops/consumer_loop.hpp"
+#include "client/loops/sequential/consumer_loop.hpp"
 
 namespace kafka::async {
 

@@ -9,7 +9,7 @@
 #include "client/facade/consumer_facade.hpp"
 #include "client/facade/tool_producer.hpp"
 #include "client/loops/loop_control.hpp"
-#include "client/loops/poll_in_hand.hpp"
+#include "client/loops/sequential/current_poll.hpp"
 #include "client/progress/failure_rules.hpp"
 #include "client/progress/letter.hpp"
 #include "system/random.hpp"

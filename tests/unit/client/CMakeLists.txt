@@ -22,7 +22,7 @@ kafka_add_test(unit_client
     progress/partition_table_test.cpp
     engine/sending/topic_routes_test.cpp
     engine/sending/transaction_admission_test.cpp
-    loops/claimed_records_test.cpp
+    loops/parallel/claimed_records_test.cpp
     progress/failure_rules_test.cpp
     progress/key_schedule_test.cpp
     consume/offset_lookups_test.cpp

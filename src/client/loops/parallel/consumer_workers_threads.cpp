@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "client/loops/consumer_workers.hpp"
+#include "client/loops/parallel/consumer_workers.hpp"
 
 namespace kafka::client {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/loops/consumer_loop.hpp"
+#include "client/loops/sequential/consumer_loop.hpp"
 
 #include <algorithm>
 #include <exception>

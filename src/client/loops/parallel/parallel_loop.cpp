@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a parallel loop stores, and how partitions and the whole end. parallel_loop_reading.cpp has what it does with
 // records, and parallel_loop_failures.cpp with those that fail.
-#include "client/loops/parallel_loop.hpp"
+#include "client/loops/parallel/parallel_loop.hpp"
 
 #include <algorithm>
 #include <string>

@@ -15,8 +15,8 @@
 #include <kafka/consumer.hpp>
 #include <kafka/record.hpp>
 
-#include "client/loops/claimed_records.hpp"
-#include "client/loops/parallel_loop.hpp"
+#include "client/loops/parallel/claimed_records.hpp"
+#include "client/loops/parallel/parallel_loop.hpp"
 #include "system/thread.hpp"
 
 namespace kafka::client {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/loops/claimed_records.hpp"
+#include "client/loops/parallel/claimed_records.hpp"
 
 #include <atomic>
 #include <mutex>

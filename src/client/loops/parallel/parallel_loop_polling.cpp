@@ -6,7 +6,7 @@
 #include <new>
 #include <utility>
 
-#include "client/loops/parallel_loop.hpp"
+#include "client/loops/parallel/parallel_loop.hpp"
 
 namespace kafka::client {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "client/loops/poll_in_hand.hpp"
+#include "client/loops/sequential/current_poll.hpp"
 
 namespace kafka::client {
 

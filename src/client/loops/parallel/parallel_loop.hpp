@@ -18,7 +18,7 @@
 #include <kafka/record.hpp>
 
 #include "client/engine/consumer_engine.hpp"
-#include "client/loops/consumer_loop.hpp"
+#include "client/loops/sequential/consumer_loop.hpp"
 #include "client/loops/kept_batch.hpp"
 #include "client/loops/loop_control.hpp"
 #include "client/progress/key_schedule.hpp"

@@ -12,7 +12,7 @@
 
 #include "client/engine/consumer_engine.hpp"
 #include "client/loops/loop_control.hpp"
-#include "client/loops/poll_in_hand.hpp"
+#include "client/loops/sequential/current_poll.hpp"
 #include "client/progress/loop_options.hpp"
 #include "group/offsets.hpp"
 

@@ -17,7 +17,7 @@
 #include "base/assertion.hpp"
 #include "client/async/tagged_strand.hpp"
 #include "client/loops/async_run.hpp"
-#include "client/loops/parallel_loop.hpp"
+#include "client/loops/parallel/parallel_loop.hpp"
 
 namespace kafka::async {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/loops/poll_in_hand.hpp"
+#include "client/loops/sequential/current_poll.hpp"
 
 #include <algorithm>
 #include <new>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The polling thread of run_parallel. consumer_workers_threads.cpp has the other threads.
-#include "client/loops/consumer_workers.hpp"
+#include "client/loops/parallel/consumer_workers.hpp"
 
 #include <exception>
 
