@@ -13,26 +13,37 @@ kafka_sources(asio_kafka_consumer_fast GROUP consuming
   engine/offering_engine.cpp
   engine/poll_waiter.cpp
   engine/unpacking.cpp
-  progress/acknowledged_commits.cpp
   progress/partition_failover.cpp
-  progress/partition_progress.cpp
   progress/partition_table.cpp
+  progress/partition_table_acknowledged.cpp
+  progress/partition_table_commits.cpp
+  progress/partition_table_polls.cpp
+  progress/partition_table_positions.cpp
+  progress/partition_table_progress.cpp
+  progress/partition_table_ranges.cpp
   progress/processed_ranges.cpp
   progress/skip_filter.cpp)
 kafka_sources(asio_kafka_consumer_fast GROUP loops
   facade/consumer.cpp
-  loops/transactional_loop.cpp
+  facade/processor_clients.cpp
   facade/transactional_processor.cpp
-  loops/sequential/consumer_loop.cpp
+  loops/kept_batch.cpp
+  loops/letter_outbox.cpp
+  loops/loop_control.cpp
+  loops/loop_errors.cpp
   loops/parallel/consumer_workers.cpp
   loops/parallel/consumer_workers_threads.cpp
-  loops/kept_batch.cpp
-  loops/loop_control.cpp
   loops/parallel/parallel_loop.cpp
   loops/parallel/parallel_loop_failures.cpp
+  loops/parallel/parallel_loop_memory.cpp
+  loops/parallel/parallel_loop_partitions.cpp
   loops/parallel/parallel_loop_polling.cpp
+  loops/parallel/parallel_loop_progress.cpp
+  loops/sequential/consumer_loop.cpp
   loops/sequential/current_poll.cpp
   loops/sequential/failed_partitions.cpp
+  loops/sequential/sequential_loop.cpp
+  loops/transactional_loop.cpp
   progress/key_schedule.cpp)
 kafka_sources(asio_kafka_consumer_cold GROUP failures
   progress/failure_rules.cpp
@@ -46,4 +57,5 @@ kafka_sources(asio_kafka_more_async_fast GROUP async
   facade/async_producer.cpp
   loops/async_run.cpp
   loops/parallel/async_run_concurrent.cpp
+  loops/sequential/async_run_sequential.cpp
   facade/async_send_all.cpp)

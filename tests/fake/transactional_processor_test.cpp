@@ -10,6 +10,7 @@
 #include <stdexcept>
 #include <thread>
 
+#include "client/facade/processor_clients.hpp"
 #include "client/loops/transactional_loop.hpp"
 #include "support/catch.hpp"
 #include "support/wait_until.hpp"
@@ -287,7 +288,7 @@ TEST_CASE_METHOD(processing_fixture, "a transaction ends by its time when there 
 TEST_CASE_METHOD(processing_fixture,
                  "positions of partitions without new records are stored anew, or brokers forget them") {
   write(0, 30);
-  client::transactional_loop one(settings(), 20ms);
+  client::transactional_loop one(settings(), client::processor_clients(), 20ms);
   std::stop_source stop;
   std::jthread runs([&] { one.run(copy, {.stop = stop.get_token()}); });
   REQUIRE(all_stored());
@@ -309,7 +310,7 @@ TEST_CASE_METHOD(processing_fixture, "a processor keeps committing all positions
   cluster.append("retired", 0, {{.value = "last"}});
   transactional_processor_config config = settings();
   config.topics.emplace_back("retired");
-  client::transactional_loop one(config, 20ms);
+  client::transactional_loop one(config, client::processor_clients(), 20ms);
   const auto handler = [](const record_view& record, transactional_output& output) {
     if (record.topic() == "in") copy(record, output);
   };

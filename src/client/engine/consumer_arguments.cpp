@@ -73,4 +73,17 @@ error positions_of(std::span<const group_offset> offsets, group::offsets::positi
   return {};
 }
 
+group::offsets::positions ends_of(const records& processed) {
+  group::offsets::positions out;
+  group::offsets::positions::value_type* last = nullptr;
+  for (const record_view& record : processed) {
+    // Most records follow one of the same partition, and need no lookup.
+    if (!last || last->first.partition != record.partition() || last->first.topic != record.topic())
+      last = &*out.try_emplace(record.to_topic_partition()).first;
+    last->second.offset = record.offset() + 1;
+    last->second.leader_epoch = record.leader_epoch();
+  }
+  return out;
+}
+
 }  // namespace kafka::client

@@ -10,6 +10,7 @@
 #include <kafka/consumer.hpp>
 #include <kafka/error.hpp>
 #include <kafka/group.hpp>
+#include <kafka/record.hpp>
 
 #include "group/offsets.hpp"
 
@@ -21,5 +22,8 @@ namespace kafka::client {
 
 /// Validates `offsets`, and adds them to `out` in the form that a commit needs.
 [[nodiscard]] error positions_of(std::span<const group_offset> offsets, group::offsets::positions& out);
+
+/// Where the records of each partition end: the offsets to commit when all of them are processed.
+[[nodiscard]] group::offsets::positions ends_of(const records& processed);
 
 }  // namespace kafka::client

@@ -50,7 +50,7 @@ error consumer_engine::assign_by_application(Event event, const std::function<bo
                                              const Fill& fill) {
   commit_loop_now();
   const auto guard = lock();
-  if (const auto going = partitions_.part_from_group(); !going.empty() && config_.auto_commit) {
+  if (const auto going = partitions_.detach_from_group(); !going.empty() && config_.auto_commit) {
     end_processing(next_step::poll);
     post_automatic_commit(partitions_.processed(going));
   }
@@ -203,7 +203,7 @@ void consumer_engine::take_outage(outage&& reported) {
 // --- polls
 
 bool consumer_engine::has_ready() {
-  return !is_applying_ && ((!inbox_.is_empty() && !is_postponed_) || (signals_ && signals_->has_news) ||
+  return !is_applying_ && ((!inbox_.is_empty() && !is_postponed_) || (signals_ && signals_->has_results) ||
                            partitions_.may_have_first_positions() || consumer_reader::has_ready());
 }
 
@@ -219,7 +219,7 @@ bool consumer_engine::poll_nothing() {
     if (partitions_.has_open_polls() || partitions_.may_have_unreceived() || has_listener_exception()) return false;
     if (is_member && (must_notify_poll(now) || schedule_.is_periodic_due(now))) return false;
     partitions_.report_failover();
-    partitions_.end_turn();
+    partitions_.confirm_positions();
     if (config_.auto_commit) schedule_overdue_commit(now);
     end_processing(next_step::poll);
   }
@@ -242,7 +242,7 @@ records consumer_engine::poll_now(error& failure, error_filter wanted_errors) {
 }
 
 std::vector<record_chunk> consumer_engine::poll_chunks(error& failure, std::size_t records_max,
-                                                       error_filter wanted_errors, bool only_unhandled) {
+                                                       error_filter wanted_errors, bool only_unprocessed) {
   failure = {};
   const steady_time now = std::chrono::steady_clock::now();
   metrics_.begin_poll(now);
@@ -251,7 +251,7 @@ std::vector<record_chunk> consumer_engine::poll_chunks(error& failure, std::size
   if (has_listener_exception()) return {};
   failure = is_closed() ? end_of_use() : locked([&] { return inbox_.take_error(wanted_errors); });
   if (failure) return {};
-  return read_chunks(failure, records_max, only_unhandled, false);
+  return read_chunks(failure, records_max, only_unprocessed, false);
 }
 
 }  // namespace kafka::client

@@ -103,7 +103,7 @@ class consumer_engine final : public consumer_reader {
   [[nodiscard]] pending_poll& async_poll() noexcept { return async_poll_; }
   /// The same for the loops of consumer::run, batch by batch. Leaves out what the group has handled beyond its
   /// committed offsets; see beyond().
-  std::vector<record_chunk> poll_unhandled(error& failure, std::size_t records_max) {
+  std::vector<record_chunk> poll_unprocessed(error& failure, std::size_t records_max) {
     return poll_chunks(failure, records_max, error_filter::all, true);
   }
   /// What a poll without a timeout does if there is nothing to return or to do, which is the case for nearly all calls
@@ -145,7 +145,7 @@ class consumer_engine final : public consumer_reader {
     std::int64_t first_unprocessed = INT64_MAX;
   };
   [[nodiscard]] standing standing_of(const topic_partition& partition) const;
-  /// Wakes the loop after loop_signals::has_news was set. Any thread.
+  /// Wakes the loop after loop_signals::has_results was set. Any thread.
   void wake_loop() {
     nudge();
     wake_waiter();
@@ -279,7 +279,7 @@ class consumer_engine final : public consumer_reader {
   // Polls
   [[nodiscard]] bool has_ready() override;
   std::vector<record_chunk> poll_chunks(error& failure, std::size_t records_max, error_filter wanted_errors,
-                                        bool only_unhandled);
+                                        bool only_unprocessed);
 
   // Progress and commits
   /// Without the lock.
@@ -320,7 +320,7 @@ class consumer_engine final : public consumer_reader {
   }
   void post_loop_commit(group::offsets::positions what);
   /// See commit_progress(), and partition_table::take_uncommitted for the argument.
-  void commit_or_hold(bool waits_for_choices);
+  void commit_or_hold(bool skips_provisional);
   /// Also ends the interval, so that a seek is committed before the next poll removes stored progress.
   void release_held_commit() override;
   /// For a transaction that commits offsets of this group, which a commit that is held back would overwrite.
@@ -342,21 +342,21 @@ class consumer_engine final : public consumer_reader {
   void notify_poll(steady_time now, bool is_member);
   /// What keep_alive() does. `is_poll`: a poll begins. False: a rebalance is in progress, so nothing may be read.
   bool serve_group(steady_time now, bool is_poll);
-  /// False: the loop has postponed a change; see record_loop::may_give_up.
+  /// False: the loop has postponed a change; see record_loop::prepare_revocation.
   [[nodiscard]] bool apply_all(std::vector<action::change_group>& changes);
   /// The loop, if there is one, finishes and commits its records of partitions that go.
-  void release_from_loop(const std::vector<topic_partition>& partitions, bool may_store);
+  void release_from_loop(const std::vector<topic_partition>& partitions, bool may_commit);
   void apply(action::change_group& change);
   void on_assigned(assignment_change& news);
   /// With the lock held. Adds one of these partitions to the table, and returns from where to fetch it.
   [[nodiscard]] fetch_start add_assigned(const topic_partition& where, assignment_change& news);
-  void on_going(assignment_change& news);
+  void on_revoked(assignment_change& news);
   /// False: the listener has thrown, or was left out because the consumer is destroyed.
   bool notify(const std::function<void(const std::vector<topic_partition>&)>& listener,
               const std::vector<topic_partition>& partitions);
   /// With the lock held. Removes these partitions. Returns the last commit of them, which stores nothing unless
-  /// `may_store`.
-  [[nodiscard]] event::commit_requested remove(const std::vector<topic_partition>& partitions, bool may_store,
+  /// `may_commit`.
+  [[nodiscard]] event::commit_requested remove(const std::vector<topic_partition>& partitions, bool may_commit,
                                                steady_time stored_by);
   /// With the lock held. The partitions that are known to have no committed offset, and that a restart would begin at
   /// their end. `unapplied`: the group's changes that no poll has seen.

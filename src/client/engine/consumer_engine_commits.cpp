@@ -79,9 +79,9 @@ void consumer_engine::commit_progress() {
   locked([&] { commit_or_hold(false); });
 }
 
-void consumer_engine::commit_or_hold(bool waits_for_choices) {
+void consumer_engine::commit_or_hold(bool skips_provisional) {
   const commit_schedule::action next = schedule_.on_progress(partitions_.has_uncommitted(), after({}));
-  if (next.commits) post_loop_commit(partitions_.take_uncommitted(waits_for_choices));
+  if (next.commits) post_loop_commit(partitions_.take_uncommitted(skips_provisional));
   if (next.wake_by != never) runtime_->wake_by(next.wake_by);
 }
 
@@ -117,8 +117,8 @@ void consumer_engine::commit_overdue() {
   // then overwrite a higher one that another consumer has committed.
   std::erase_if(what, [this](const auto& entry) {
     const assigned_partition& one = *partitions_.find(entry.first);
-    return partitions_.is_being_chosen(one) || one.at.last == position_state::event::assigned ||
-           entry.second.offset == one.log.stored;
+    return partitions_.is_provisional(one) || one.at.last == position_state::event::assigned ||
+           entry.second.offset == one.log.committed;
   });
   post_automatic_commit(std::move(what));
 }

@@ -14,7 +14,7 @@ namespace {
 
 using kind = group::membership_news::kind;
 
-bool is_going(const action::change_group& change) {
+bool takes_partitions_away(const action::change_group& change) {
   return !change.renamed && change.news.what != kind::assigned && change.news.what != kind::failed;
 }
 
@@ -23,7 +23,7 @@ bool is_going(const action::change_group& change) {
 void consumer_engine::queue_group_change(action::change_group& changed) {
   metrics_.count_generation(changed.generation);
   // The tokens come first, so that the polling thread cannot have renewed them yet.
-  if (const auto loop = signals(); loop && is_going(changed)) loop->stop(changed.news.partitions);
+  if (const auto loop = signals(); loop && takes_partitions_away(changed)) loop->stop(changed.news.partitions);
   {
     const auto guard = lock();
     if (changed.is_loss()) partitions_.mark_lost(changed.news.partitions);
@@ -79,7 +79,7 @@ bool consumer_engine::serve_group(steady_time now, bool is_poll) {
   if (!is_busy && !inbox_.is_empty()) changes = inbox_.take_changes();
   if (must_notify_poll(now)) notify_poll(now, !is_busy && changes.empty() && inbox_.generation() >= 0);
   if (is_busy) return false;
-  if (is_poll || loop_) partitions_.end_turn();
+  if (is_poll || loop_) partitions_.confirm_positions();
   commit_first_positions();
   const bool stores = schedule_.take_periodic(now);
   if (config_.auto_commit && !loop_) stores ? commit_by(never) : schedule_overdue_commit(now);
@@ -104,8 +104,9 @@ bool consumer_engine::apply_all(std::vector<action::change_group>& changes) {
   std::span rest(changes);
   for (; !rest.empty() && !is_closed(); rest = rest.subspan(1)) {  // a listener may close the consumer
     const assignment_change& news = rest.front().news;
-    if (is_going(rest.front()) && loop_ &&
-        !loop_->may_give_up(news.partitions, news.what == kind::revoking && !news.why)) {
+    const bool may_commit = news.what == kind::revoking && !news.why;
+    if (takes_partitions_away(rest.front()) && loop_ &&
+        loop_->prepare_revocation(news.partitions, may_commit) != revocation_step::give_up) {
       const auto guard = lock();
       inbox_.put_back(rest);
       is_postponed_ = true;
@@ -134,7 +135,7 @@ void consumer_engine::apply(action::change_group& change) {
   }
   if (change.renamed) return;
   if (news.what == kind::assigned) return on_assigned(news);
-  on_going(news);
+  on_revoked(news);
 }
 
 fetch_start consumer_engine::add_assigned(const topic_partition& where, assignment_change& news) {
@@ -193,15 +194,15 @@ void consumer_engine::on_assigned(assignment_change& news) {
   // Called even without partitions, as in Java's client, so that a listener can wait for the end of the rebalance.
   if (const auto& listener = config_.on_rebalance.on_assigned) call_listener([&] { listener(news.partitions); });
   const auto guard = lock();
-  partitions_.end_turn();
+  partitions_.confirm_positions();
   commit_first_positions();
 }
 
-event::commit_requested consumer_engine::remove(const std::vector<topic_partition>& partitions, bool may_store,
+event::commit_requested consumer_engine::remove(const std::vector<topic_partition>& partitions, bool may_commit,
                                                 steady_time stored_by) {
   group::offsets::positions what;
-  if (may_store && schedule_.loop_commits()) what = partitions_.take_uncommitted();  // the listener's seeks
-  if (may_store && config_.auto_commit && !loop_) what = partitions_.processed(partitions);
+  if (may_commit && schedule_.loop_commits()) what = partitions_.take_uncommitted();  // the listener's seeks
+  if (may_commit && config_.auto_commit && !loop_) what = partitions_.processed(partitions);
   // A destroyed consumer may only have looked at a partition, from a position of its choice.
   if (is_abandoned() && !loop_)
     std::erase_if(what, [this](const auto& one) {
@@ -217,12 +218,12 @@ event::commit_requested consumer_engine::remove(const std::vector<topic_partitio
                    [this](const error& failure) { on_last_commit(failure); });
 }
 
-void consumer_engine::release_from_loop(const std::vector<topic_partition>& partitions, bool may_store) {
+void consumer_engine::release_from_loop(const std::vector<topic_partition>& partitions, bool may_commit) {
   if (!loop_) return;
-  loop_->give_up(partitions, may_store);
+  loop_->give_up(partitions, may_commit);
   const auto guard = lock();
   partitions_.withdraw(partitions);
-  if (!may_store || !schedule_.loop_commits()) return;
+  if (!may_commit || !schedule_.loop_commits()) return;
   // Before the listener, so that a commit of its own is the last one.
   group::offsets::positions what = partitions_.take_uncommitted();
   what.merge(partitions_.processed(partitions, !config_.auto_commit && !schedule_.has_open_commits()));
@@ -230,15 +231,15 @@ void consumer_engine::release_from_loop(const std::vector<topic_partition>& part
   post_commit(std::move(what), after(commit_wait_max()), [this](const error& failure) { on_last_commit(failure); });
 }
 
-void consumer_engine::on_going(assignment_change& news) {
+void consumer_engine::on_revoked(assignment_change& news) {
   const bool asked_for = news.what == kind::revoking;
-  const bool may_store = asked_for && !news.why;
+  const bool may_commit = asked_for && !news.why;
   if (const auto loop = signals()) loop->forget(news.partitions);
-  const auto known = locked([&] { return partitions_.take_going(news.partitions); });
-  if (!may_store) metrics_.count_lost(known.size());
-  release_from_loop(news.partitions, may_store);
-  const bool has_returned = notify(may_store ? config_.on_rebalance.on_revoked : config_.on_rebalance.on_lost, known);
-  if (const auto& listener = config_.on_rebalance.on_lost_with_reason; listener && !may_store) {
+  const auto known = locked([&] { return partitions_.begin_revocation(news.partitions); });
+  if (!may_commit) metrics_.count_lost(known.size());
+  release_from_loop(news.partitions, may_commit);
+  const bool has_returned = notify(may_commit ? config_.on_rebalance.on_revoked : config_.on_rebalance.on_lost, known);
+  if (const auto& listener = config_.on_rebalance.on_lost_with_reason; listener && !may_commit) {
     notify([&](const auto& gone) { listener(gone, news.why); }, known);
   }
   // The group waits until the offsets are stored, including those that the user committed without waiting.
@@ -248,7 +249,7 @@ void consumer_engine::on_going(assignment_change& news) {
     const assigned_partition* const one = partitions_.find(where);
     return one && one->ownership_id == 0;  // the listener has assigned it manually
   });
-  event::commit_requested last = remove(news.partitions, may_store && has_returned, stored_by);
+  event::commit_requested last = remove(news.partitions, may_commit && has_returned, stored_by);
   runtime_->post(event::partitions_given_up{std::move(news.partitions), asked_for, std::move(last), stored_by});
 }
 
@@ -288,7 +289,7 @@ void consumer_engine::leave(steady_time deadline, std::function<void()> done) {
   // The listener hears of the losses that no poll has reported yet.
   for (action::change_group& one : changes) {
     const bool is_overtaken = one.news.what == kind::revoking && one.news.why;
-    if (one.is_loss() || is_overtaken) on_going(one.news);
+    if (one.is_loss() || is_overtaken) on_revoked(one.news);
   }
   const std::vector<topic_partition> all = assignment_now();
   release_from_loop(all, true);
@@ -299,7 +300,7 @@ void consumer_engine::leave(steady_time deadline, std::function<void()> done) {
     if (!is_applying_) end_processing(next_step::close);
     given = partitions_.give_up_all();
     left_ = std::move(done);
-    if (!config_.group_id.empty()) given = partitions_.take_going(given);
+    if (!config_.group_id.empty()) given = partitions_.begin_revocation(given);
   }
   if (config_.group_id.empty()) {
     leaving_ = false;

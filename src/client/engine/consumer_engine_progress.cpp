@@ -5,6 +5,7 @@
 
 #include "base/assertion.hpp"
 #include "client/engine/consumer_engine.hpp"
+#include "client/progress/shutdown_rule.hpp"
 
 namespace kafka::client {
 
@@ -59,8 +60,7 @@ void consumer_engine::watch_loop() {
   if (!loop) return;
   const steady_time now = after({});
   if (loops_stopped()) loop->stop_all(now);
-  if (config_.stop_timeout && now >= deadline_after(loop->stopped_at(), *config_.stop_timeout) && !is_rebalancing())
-    commit_loop_now();
+  if (now >= stop_deadline(config_, loop->stopped_at()) && !is_rebalancing()) commit_loop_now();
   runtime_->wake_at(now + interval);
 }
 
@@ -107,7 +107,7 @@ records consumer_engine::receive(std::vector<record_chunk> polled) {
   std::erase_if(polled, [&](const record_chunk& chunk) {
     if (where.partition == chunk.partition && where.topic == *chunk.topic) return !is_wanted;
     where = {*chunk.topic, chunk.partition};
-    is_wanted = partitions_.change_since_poll(where) == partition_change::none && !partitions_.find(where)->is_going;
+    is_wanted = partitions_.change_since_poll(where) == partition_change::none && !partitions_.find(where)->is_revoked;
     if (!is_wanted) rewind_locked(where);
     return !is_wanted;
   });
@@ -125,7 +125,7 @@ group::offsets::positions consumer_engine::offsets_of(const std::vector<topic_pa
 
 std::optional<std::int64_t> consumer_engine::next_offset(const topic_partition& where,
                                                          const assigned_partition& one) const {
-  if (loop_ && loop_style_ == record_loop::style::parallel && !one.is_going) return one.at.offset;
+  if (loop_ && loop_style_ == record_loop::style::parallel && !one.is_revoked) return one.at.offset;
   const auto end = partitions_.progress_of(one, progress_stage::received);
   if (!end) return std::nullopt;
   return std::min(end->offset, partitions_.first_unreached(where, one).value_or(end->offset));

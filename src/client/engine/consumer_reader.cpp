@@ -21,7 +21,7 @@ std::vector<std::shared_ptr<assignor>> assignors_of(const consumer_config& confi
   return out;
 }
 
-std::chrono::milliseconds sign_interval_of(const consumer_config& config) {
+std::chrono::milliseconds keep_alive_interval_of(const consumer_config& config) {
   if (config.group_id.empty()) return std::chrono::hours(24);
   constexpr std::chrono::milliseconds least{10};
   const auto interval = config.max_poll_interval / 3;
@@ -37,7 +37,7 @@ std::string describe(const position_move& move) {
 }  // namespace
 
 consumer_reader::consumer_reader(consumer_config config, std::shared_ptr<runtime> running, bool helps)
-    : poll_waiter(sign_interval_of(config)),
+    : poll_waiter(keep_alive_interval_of(config)),
       config_(std::move(config)),
       helps_(helps),
       runtime_(std::move(running)),
@@ -91,10 +91,10 @@ error consumer_reader::seek(const topic_partition& partition, position to) {
     assigned_partition* const found = partitions_.find(partition);
     if (!found)
       return error(client_errc::invalid_argument, to_string(partition) + " is not assigned").with_partition(partition);
-    if (!partitions_.admits_seek(partition, *found, to)) return {};
+    if (!partitions_.accept_seek(partition, *found, to)) return {};
     release_held_commit();  // the new position may stay unknown, or be the committed offset
     partitions_.seek(partition, to, nullptr);
-    partitions_.note_choice(*found);
+    partitions_.mark_provisional(*found);
     found->former_log.reset();
     fetch_from(partition, *found, to);
   }
@@ -211,7 +211,7 @@ void consumer_reader::enter_cluster(action::replace_cluster& replaced) {
   const auto guard = lock();
   partitions_.failover().enter_cluster(replaced.number, std::move(replaced.cause));
   for (auto& [where, one] : partitions_) {
-    auto from = partitions_.carry_over(where, one, is_of_group(where, one));
+    auto from = partitions_.restart_after_failover(where, one, is_of_group(where, one));
     if (!from) continue;
     fetched_.drop(where);
     runtime_->post(event::position_sought{std::move(*from)});
@@ -246,14 +246,14 @@ bool consumer_reader::keep(fetched& result, assigned_partition& where) {
     fetched_.drop(result.partition);
     partitions_.restart(result.partition, where, result);
   }
-  if (auto again = partitions_.learn(where, result)) {
+  if (auto again = partitions_.on_fetched(where, result)) {
     fetched_.drop(result.partition);
     runtime_->post(event::position_sought{std::move(*again)});
     return false;
   }
   if (fetched_.is_repeated(result)) return false;
   const bool is_empty = result.batches.empty() && !result.failure;  // only control or compacted batches
-  if (is_empty && !fetched_.has_before(result)) return partitions_.pass(where, result);
+  if (is_empty && !fetched_.has_before(result)) return partitions_.skip_empty_result(where, result);
   fetched_.add(std::move(result), where, fetched_.collects() ? after(config_.poll_wait_max) : never);
   return true;
 }
@@ -324,7 +324,7 @@ void consumer_reader::drop_unwanted() {
   pace_fetching();
 }
 
-std::vector<record_chunk> consumer_reader::read_chunks(error& failure, std::size_t records_max, bool only_unhandled,
+std::vector<record_chunk> consumer_reader::read_chunks(error& failure, std::size_t records_max, bool only_unprocessed,
                                                        bool whole_batches) {
   std::vector<record_chunk> out;
   std::size_t room = std::min(records_max, config_.poll_records_max);
@@ -334,17 +334,17 @@ std::vector<record_chunk> consumer_reader::read_chunks(error& failure, std::size
     open_ahead();
     auto next = locked([&]() -> std::optional<fetched_set> {
       // One poll must not mix records from before and after another thread's seek.
-      if (std::exchange(chosen, choices()) != choices() && !out.empty()) return std::nullopt;
+      if (std::exchange(chosen, change_count()) != change_count() && !out.empty()) return std::nullopt;
       if (partitions_.has_moves()) return std::nullopt;
       partitions_.report_failover();
       if (out.empty() && is_collecting()) return std::nullopt;
-      return fetched_.pop(helps_ && out.empty(), !out.empty(), only_unhandled, removals);
+      return fetched_.pop(helps_ && out.empty(), !out.empty(), only_unprocessed, removals);
     });
     if (!next) break;
     const std::size_t first = out.size();
     const auto [offset, leader_epoch] = next->reached();
     error unopened = next->open(pool_, helps_, room, out, whole_batches);
-    if (only_unhandled) room += locked([&] { return partitions_.skip_handled(next->what(), out, first); });
+    if (only_unprocessed) room += locked([&] { return partitions_.skip_processed(next->what(), out, first); });
     failure = finish(std::move(*next), std::move(unopened), {offset, leader_epoch}, out, first);
   }
   if (is_pacing_) locked([&] { pace_fetching(); });
@@ -374,12 +374,12 @@ error consumer_reader::finish(fetched_set&& opened, error failure, progress_mark
     // A callback may have called seek during this poll. If the partition's start position has yet to be committed,
     // commit it now. At the next poll these records count as processed, so the offset after them would be committed
     // instead.
-    if (partitions_.is_being_chosen(*where)) {
-      where->chosen_in = 0;
+    if (partitions_.is_provisional(*where)) {
+      where->provisional_in = 0;
       commit_first_positions();
     }
   }
-  if (offset >= 0) partitions_.move_through(*where, set, {offset, leader_epoch});
+  if (offset >= 0) partitions_.advance_position(*where, set, {offset, leader_epoch});
   if (!failure && !opened.is_over()) {
     fetched_.put_back(std::move(opened));
     return {};

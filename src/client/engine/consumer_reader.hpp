@@ -72,7 +72,7 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   /// A counter that changes when the application seeks, pauses, resumes, subscribes or replaces its assignment, and
   /// when partitions are lost. After a change, a loop that passes polled records to a handler one by one checks whether
   /// the remaining records are still wanted.
-  [[nodiscard]] std::uint64_t choices() const noexcept { return partitions_.choices(); }
+  [[nodiscard]] std::uint64_t change_count() const noexcept { return partitions_.change_count(); }
   [[nodiscard]] partition_change change_since_poll(const topic_partition& partition) const {
     return locked([&] { return partitions_.change_since_poll(partition); });
   }
@@ -221,10 +221,10 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   }
   [[nodiscard]] bool has_ready() override;
 
-  /// Takes the records for one poll from the fetched_queue, decompressing batches if necessary. `only_unhandled` leaves
-  /// out the records after the committed offsets that the group has already processed. With `whole_batches`, the last
-  /// batch is not cut at `records_max`.
-  std::vector<record_chunk> read_chunks(error& failure, std::size_t records_max, bool only_unhandled,
+  /// Takes the records for one poll from the fetched_queue, decompressing batches if necessary. `only_unprocessed`
+  /// leaves out the records after the committed offsets that the group has already processed. With `whole_batches`, the
+  /// last batch is not cut at `records_max`.
+  std::vector<record_chunk> read_chunks(error& failure, std::size_t records_max, bool only_unprocessed,
                                         bool whole_batches);
   /// Drops the partition's queued records and makes the core fetch from `to`. Call it with the lock held, after the
   /// position in the partition_table has changed. The event for the core is posted under the lock, so that the core

@@ -143,7 +143,7 @@ operation_id consumer_reader::commit(group::offsets::positions what, steady_time
   for (const auto& [where, offset] : what) {
     assigned_partition* const one = partitions_.find(where);
     if (one) one->at.last = are_chosen ? position_state::event::committed : position_state::event::saved;
-    if (one) partitions_.note_choice(*one);
+    if (one) partitions_.mark_provisional(*one);
   }
   if (!replaced.empty() && stop.stop_possible()) {
     // The partition_table has remembered these offsets, and commits them again when it removes run_parallel's progress

@@ -259,7 +259,7 @@ std::optional<fetched_set> fetched_queue::pop(bool helping, bool has_records, bo
       continue;
     }
     if (has_records && next->what().failure && next->what().batches.empty()) return std::nullopt;
-    if (!partitions_.admits(next->what().partition, *state, skips, removals)) continue;
+    if (!partitions_.prepare_read(next->what().partition, *state, skips, removals)) continue;
     KAFKA_ASSERT(next->what().version >= state->seek_version, "no record from before a seek is returned");
     KAFKA_ASSERT(skips || !state->log.ranges_commit, "metadata that marks records as processed is removed first");
     std::optional<fetched_set> out(std::move(*next));

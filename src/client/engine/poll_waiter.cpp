@@ -9,10 +9,10 @@
 namespace kafka::client {
 
 bool poll_waiter::wait(steady_time until, const std::function<bool()>& interrupted) {
-  // The wait ends after `sign_interval_` at the latest, and the caller polls again. That keeps the member within
+  // The wait ends after `keep_alive_interval_` at the latest, and the caller polls again. That keeps the member within
   // max.poll.interval.ms, and lets automatic commits happen on time.
   const bool is_glance = until == steady_time::min();
-  const steady_time poll_again = is_glance ? until : after(sign_interval_);
+  const steady_time poll_again = is_glance ? until : after(keep_alive_interval_);
   for (bool late = is_glance;; late = !wakeup_flag_.wait_until(std::min(until, poll_again))) {
     const std::lock_guard lock(mutex_);
     listening_ = false;

@@ -22,9 +22,9 @@ class poll_waiter {
   poll_waiter(const poll_waiter&) = delete;
   poll_waiter& operator=(const poll_waiter&) = delete;
 
-  /// Returns true when a poll may have something to return, or when sign_interval() has passed and the caller must poll
-  /// again anyway. Returns false after wakeup(), at `until`, or when `interrupted` returns true, which is checked after
-  /// each nudge(). With `until` = steady_time::min(), it only checks and does not wait.
+  /// Returns true when a poll may have something to return, or when keep_alive_interval() has passed and the caller
+  /// must poll again anyway. Returns false after wakeup(), at `until`, or when `interrupted` returns true, which is
+  /// checked after each nudge(). With `until` = steady_time::min(), it only checks and does not wait.
   bool wait(steady_time until, const std::function<bool()>& interrupted = {});
   enum class ending : std::uint8_t { over, late, interrupted };
   /// Waits until `is_over` returns true, which is checked after each nudge(). The wait is interrupted by `stop`, and by
@@ -36,7 +36,7 @@ class poll_waiter {
   /// that is already the case, `again` is called inside this function.
   void on_ready(std::function<void()> again);
   /// How often a waiting poll runs again, to stay within max.poll.interval.ms and to make automatic commits on time.
-  [[nodiscard]] std::chrono::milliseconds sign_interval() const noexcept { return sign_interval_; }
+  [[nodiscard]] std::chrono::milliseconds keep_alive_interval() const noexcept { return keep_alive_interval_; }
 
   /// Interrupts the current or the next wait for records, and a current wait_for(). Async-signal-safe.
   void wakeup() noexcept;
@@ -68,7 +68,7 @@ class poll_waiter {
   [[nodiscard]] bool is_closed() const noexcept { return closed_; }
 
  protected:
-  explicit poll_waiter(std::chrono::milliseconds sign_interval) : sign_interval_(sign_interval) {}
+  explicit poll_waiter(std::chrono::milliseconds keep_alive_interval) : keep_alive_interval_(keep_alive_interval) {}
   ~poll_waiter() = default;
 
   /// Whether a poll has something to return or to do. Called with the lock held.
@@ -88,7 +88,7 @@ class poll_waiter {
   [[nodiscard]] bool is_woken() const noexcept { return woken_.load(std::memory_order_relaxed); }
 
  private:
-  const std::chrono::milliseconds sign_interval_;
+  const std::chrono::milliseconds keep_alive_interval_;
   system::wakeup_flag wakeup_flag_;
   std::atomic<bool> woken_{false};
   std::atomic<bool> loops_stopped_{false};

@@ -12,7 +12,7 @@
 #include "client/engine/consumer_arguments.hpp"
 #include "client/engine/consumer_engine.hpp"
 #include "client/facade/consumer_offset_queries.hpp"
-#include "client/loops/sequential/consumer_loop.hpp"
+#include "client/loops/async_run.hpp"
 
 namespace kafka::async {
 
@@ -279,6 +279,18 @@ void consumer::start_offsets_at(const engine_ptr& engine,
                                 std::chrono::milliseconds timeout, error* failure) {
   start_queries(engine, client::queries_for(partitions, which), {}, timeout, failure, std::move(handler),
                 client::offsets_by_partition);
+}
+
+void consumer::start_run(const engine_ptr& engine, plain_handler done, run_options options, any_handler handler,
+                         error* failure) {
+  const auto operation = async_operation<>::open(*engine, std::move(done), failure);
+  if (!handler) return void(operation->fail({client_errc::invalid_argument, "async_run requires a handler"}));
+  if (options.concurrency == 0)
+    return void(operation->fail({client_errc::invalid_argument, "async_run requires a concurrency of at least 1"}));
+  const auto make_run = options.concurrency > 1 ? make_concurrent_run : make_sequential_run;
+  const auto loop =
+      make_run({engine, operation, {std::move(options.on_error), options.concurrency}, std::move(handler)});
+  if (error refusal = loop->start()) operation->fail(std::move(refusal));
 }
 
 void consumer::start_instance_id(const engine_ptr& engine, result_handler<uuid> handler,

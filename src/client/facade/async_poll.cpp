@@ -113,7 +113,7 @@ class poll_operation : public std::enable_shared_from_this<poll_operation> {
     now = state::polling;
     if (!state_.compare_exchange_strong(now, state::waiting)) return finish({});
     // Poll again periodically even without records, so that max.poll.interval.ms does not expire and auto-commit runs.
-    const auto pause = engine_->sign_interval();
+    const auto pause = engine_->keep_alive_interval();
     const steady_time next = std::min({until_, fails_at_, pause < std::chrono::hours(1) ? after(pause) : never});
     if (next != never) {
       timer_->expires_at(next);

@@ -8,6 +8,7 @@
 #include "client/facade/consumer_facade.hpp"
 #include "client/facade/consumer_offset_queries.hpp"
 #include "client/facade/tool_consumer.hpp"
+#include "client/loops/sequential/consumer_loop.hpp"
 
 namespace kafka {
 

@@ -11,7 +11,6 @@
 #include "client/engine/consumer_arguments.hpp"
 #include "client/engine/consumer_engine.hpp"
 #include "client/facade/close_failure.hpp"
-#include "client/loops/sequential/consumer_loop.hpp"
 #include "client/loops/parallel/consumer_workers.hpp"
 #include "client/runtime/inherited.hpp"
 #include "system/wakeup_pipe.hpp"

@@ -5,6 +5,7 @@
 #include "base/process.hpp"
 #include "client/engine/consumer_engine.hpp"
 #include "client/facade/close_failure.hpp"
+#include "client/facade/processor_clients.hpp"
 #include "client/loops/transactional_loop.hpp"
 #include "client/runtime/inherited.hpp"
 
@@ -15,7 +16,7 @@ void transactional_output::send(const message& record) {
 }
 
 transactional_processor::transactional_processor(transactional_processor_config config)
-    : loop_(bound_to_process(client::transactional_loop::make(std::move(config)))) {}
+    : loop_(bound_to_process(client::transactional_loop::make(std::move(config), client::processor_clients()))) {}
 std::optional<transactional_processor> transactional_processor::create(transactional_processor_config config,
                                                                        error& failure) {
   return construct_or_report<transactional_processor>(failure, std::move(config));

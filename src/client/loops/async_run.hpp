@@ -2,9 +2,10 @@
 #pragma once
 
 #include <atomic>
+#include <boost/asio/cancellation_type.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/strand.hpp>
-#include <chrono>
+#include <cstdint>
 #include <exception>
 #include <functional>
 #include <kafka/async.hpp>
@@ -14,6 +15,7 @@
 #include "client/engine/consumer_engine.hpp"
 #include "client/loops/loop_control.hpp"
 #include "client/progress/loop_options.hpp"
+#include "client/progress/shutdown_rule.hpp"
 
 namespace kafka::async {
 
@@ -37,6 +39,8 @@ class run_operation : public client::async_loop, public std::enable_shared_from_
   explicit run_operation(arguments&& given);
   ~run_operation() = default;
 
+  // --- what the derived class does, on the strand
+
   /// Does what can be done now, and arranges for its next call. Calls complete() in the end.
   virtual void advance() = 0;
   virtual void cancel_handlers() = 0;
@@ -44,51 +48,72 @@ class run_operation : public client::async_loop, public std::enable_shared_from_
   /// have returned. The other polled records will be read again.
   virtual void detach() = 0;
 
+  // --- for any thread
+
   [[nodiscard]] static error closed() { return {client_errc::closed, "the consumer was closed"}; }
-  /// Ends the loop with the result `why`. May be called on any thread. If `after_detaching` is set, the loop calls
-  /// detach() without waiting for the record handlers, and then calls `after_detaching`.
-  void interrupt(error why, bool cancels_handlers, std::function<void()> after_detaching);
-  [[nodiscard]] bool must_stop() const noexcept {
-    return is_interrupted_.load(std::memory_order_relaxed) || engine_->loops_stopped();
+  /// Ends the loop with the result `why`. No handler starts after this call. `then` follows on the strand.
+  void interrupt(error why, client::shutdown_mode mode, std::function<void()> then);
+  [[nodiscard]] bool must_stop() const noexcept { return is_interrupted() || engine_->loops_stopped(); }
+  /// `graceful` unless interrupt() has asked for more.
+  [[nodiscard]] client::shutdown_mode requested_mode() const noexcept {
+    if (interruption_.load(std::memory_order_relaxed) == interruption::immediate)
+      return client::shutdown_mode::immediate;
+    return client::shutdown_mode::graceful;
   }
 
-  /// Makes the loop end with the result `why`, unless an earlier call has already set a result.
-  void end_with(error why) {
-    if (!std::exchange(is_ending_, true)) outcome_ = std::move(why);
-  }
+  // --- on the strand: the result
 
+  [[nodiscard]] bool has_result() const noexcept { return phase_ != phase::running; }
+  [[nodiscard]] bool is_completed() const noexcept { return phase_ == phase::completed; }
+  /// Makes the loop end with the result `why`, unless it already has a result.
+  void end_with(error why);
   /// The same for the exception of a handler. `record` may be null.
   void end_with(const std::exception_ptr& thrown, const record_view* record);
+  /// The same without an error, unless an interrupt() is on its way to the strand with its own result.
+  void end_successfully();
+  /// Ends the loop and cancels its handlers if the application has destroyed the consumer.
+  void end_if_abandoned();
+  /// For shutdown_step::cancel_handlers.
+  void on_stop_timeout();
+  /// Calls the application's completion handler.
+  void complete();
+
+  // --- on the strand: waiting
+
   /// Calls advance() at this time, instead of the time that was given before.
   void advance_by(steady_time when);
   /// The same when the engine has something, and at `by` or after a second even without records. That keeps
   /// max.poll.interval.ms from expiring, and only a poll reports a failed commit.
   void wait_for_records(steady_time by);
-  /// For a loop that is ending and not detached. At stop_timeout, detaches it and cancels its handlers.
-  void heed_deadline();
-  void complete();
 
   const std::shared_ptr<client::consumer_engine> engine_;
   client::loop_options options_;
   consumer::any_handler handler_;
   client::loop_control control_;
   const boost::asio::strand<boost::asio::any_io_executor> strand_;
-  /// Set as soon as a cancellation or a close is requested, before the strand processes the request, so that the
-  /// handler gets no further record.
-  std::atomic<bool> is_interrupted_{false};
-  /// The same, if the request does not let the handlers finish.
-  std::atomic<bool> is_cut_short_{false};
-  bool is_ending_ = false;
-  bool is_over_ = false;
 
  private:
+  /// `ending`: the loop has its result, and shuts down.
+  enum class phase : std::uint8_t { running, ending, completed };
+  /// The strongest request that interrupt() has got.
+  enum class interruption : std::uint8_t { none, graceful, immediate };
+
+  [[nodiscard]] bool is_interrupted() const noexcept {
+    return interruption_.load(std::memory_order_relaxed) != interruption::none;
+  }
+  void on_cancelled(boost::asio::cancellation_type how);
+
+  phase phase_ = phase::running;
+  std::atomic<interruption> interruption_{interruption::none};
   /// A timer that never expires. Its pending wait keeps this object alive until complete() cancels the wait.
   boost::asio::steady_timer owner_;
-  boost::asio::steady_timer pause_;
+  boost::asio::steady_timer next_advance_;
   const std::shared_ptr<client::async_operation<>> done_;
-  error outcome_;
+  error result_;
 };
 
+/// The loop that awaits one record at a time.
+[[nodiscard]] std::shared_ptr<run_operation> make_sequential_run(run_operation::arguments&& given);
 /// The loop for a concurrency above 1.
 [[nodiscard]] std::shared_ptr<run_operation> make_concurrent_run(run_operation::arguments&& given);
 

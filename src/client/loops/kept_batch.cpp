@@ -14,21 +14,23 @@ std::shared_ptr<const kept_memory::lease> kept_memory::keep(const shared_bytes& 
     sweep_at_ = 2 * leases_.size() + 64;
   }
   std::weak_ptr<const lease>& known = leases_[bytes.block_id()];
-  auto out = known.lock();
-  if (!out) known = out = std::make_shared<const lease>(bytes_, bytes.pinned_bytes());
-  return out;
+  if (auto existing = known.lock()) return existing;
+  auto made = std::make_shared<const lease>(bytes_, bytes.pinned_bytes());
+  known = made;
+  return made;
 }
 
 kept_batch::kept_batch(record_chunk chunk, kept_memory& memory, std::stop_token token)
     : content(std::move(chunk)),
-      counted(memory.keep(content.data.bytes())),
-      left(content.count),
+      buffer(memory.keep(content.data.bytes())),
+      unfinished(content.count),
       stop(std::move(token)) {}
 
 std::unique_ptr<kept_batch> copy_of(const kept_batch& from, const std::vector<record_view>& which, buffer_pool& pool,
                                     kept_memory& memory) {
   std::optional<record_chunk> chunk = copy_records(from.content, which, pool);
-  return chunk ? std::make_unique<kept_batch>(std::move(*chunk), memory, from.stop) : nullptr;
+  if (!chunk) return nullptr;
+  return std::make_unique<kept_batch>(std::move(*chunk), memory, from.stop);
 }
 
 }  // namespace kafka::client

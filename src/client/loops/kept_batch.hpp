@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <stop_token>
 #include <unordered_map>
@@ -45,15 +46,20 @@ class kept_memory {
   std::size_t sweep_at_ = 0;
 };
 
+/// The bytes of a record's key and value.
+[[nodiscard]] inline std::uint32_t payload_size(const record_view& record) {
+  return static_cast<std::uint32_t>(record.key().size() + record.value().size());
+}
+
 /// Keeps the polled records of one batch alive until the last of them is finished or dropped.
 struct kept_batch {
   kept_batch(record_chunk chunk, kept_memory& memory, std::stop_token token = {});
 
   /// This is a record_chunk, because a kafka::records object would also keep a view of each finished record in memory.
   record_chunk content;
-  std::shared_ptr<const kept_memory::lease> counted;
+  std::shared_ptr<const kept_memory::lease> buffer;
   /// The number of records that are not yet finished or dropped.
-  std::size_t left = 0;
+  std::size_t unfinished = 0;
   /// For the handlers of these records.
   std::stop_token stop;
 };

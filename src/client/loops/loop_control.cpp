@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/loops/loop_control.hpp"
 
-#include <algorithm>
-#include <chrono>
+#include <cstddef>
 #include <string>
 #include <utility>
 
+#include "base/assertion.hpp"
 #include "client/progress/letter.hpp"
 #include "system/random.hpp"
 
@@ -14,119 +14,160 @@ namespace kafka::client {
 namespace {
 
 constexpr std::size_t reports_max = 256;
-/// How long a stop or a revocation waits for letters. One that takes longer may be written twice.
-constexpr std::chrono::milliseconds letter_time{2000};
+
+/// The error that on_error gets. `consequence` completes a sentence about the record.
+error report_of(const record_view& failed, const error& cause, const std::string& consequence) {
+  const topic_partition where = failed.to_topic_partition();
+  const std::string subject = "offset " + std::to_string(failed.offset()) + " of " + to_string(where);
+  return cause.with_context(subject + " " + consequence).with_partition(where);
+}
 
 }  // namespace
 
 loop_control::loop_control(consumer_engine& engine, const std::stop_token& stop_by, bool takes_token,
-                           bool in_transactions)
+                           letter_sender sender)
     : engine_(engine),
       takes_token_(takes_token),
-      in_transactions_(in_transactions),
-      seed_(system::random_number()),
+      letter_sender_(sender),
+      jitter_seed_(system::random_number()),
       stop_by_(stop_by),
-      on_stop_(stop_by, [this] { stop(), engine_.nudge(); }) {
-  signals_->is_watched = (takes_token || engine.config().stop_timeout) && engine.running().has_io_thread();
+      on_stop_(stop_by, [this] { on_stop_requested(); }) {
+  // Tokens and stop_timeout must work while a handler blocks the polling thread.
+  const bool needs_prompt_stop = takes_token || engine.config().stop_timeout;
+  signals_->is_watched = needs_prompt_stop && engine.running().has_io_thread();
 }
 
-steady_time loop_control::deadline() const noexcept {
-  const auto& timeout = engine_.config().stop_timeout;
-  return timeout ? deadline_after(signals_->stopped_at(), *timeout) : never;
+// --- stop tokens, shutdown and revocations
+
+void loop_control::on_stop_requested() {
+  stop();
+  engine_.nudge();
 }
 
-setback loop_control::judge(const record_view& failed, const std::exception_ptr& thrown, const std::stop_token& stop,
-                            failure_count count, std::uint32_t tag) noexcept {
-  setback out;
-  if (!thrown || excuses(stop)) return out;
-  try {
-    const consumer_config& config = engine_.config();
-    const failure_verdict verdict = judge_failure(config.on_failure, failed, thrown, count, seed_++);
-    if (verdict.next == failure_verdict::step::stop) std::rethrow_exception(verdict.thrown);
-    const topic_partition where = failed.to_topic_partition();
-    std::string context = "offset " + std::to_string(failed.offset()) + " of " + to_string(where);
-    if (verdict.next == failure_verdict::step::retry) {
-      context += " is retried in " + std::to_string(verdict.wait.count()) + " ms";
-      out.retry_at = after(verdict.wait);
-      ++engine_.failures.retries;
-    } else {
-      context += " goes to " + config.on_failure.dead_letters.topic;
-      record content = make_letter(config.on_failure.dead_letters, failed, {config.group_id, count.attempts, thrown});
-      out.letter = std::make_shared<pending_letter>();
-      out.letter->tag = tag;
-      if (in_transactions_) {
-        out.letter->content = std::move(content);
-        out.retry_at = after({});
-      } else {
-        write(where, std::move(content), out.letter);
-      }
-    }
-    add_report(verdict.cause.with_context(context).with_partition(where));
-    out.count = count;
-    ++engine_.failures.waiting;
-    out.waits.reset(&engine_.failures.waiting);
-  } catch (...) {
-    out.thrown = std::current_exception();
+std::stop_token loop_control::token_of(const topic_partition& partition) const {
+  if (takes_token_ || has_policy_) return signals_->token_of(partition);
+  return {};
+}
+
+shutdown_step loop_control::check_shutdown(shutdown_mode mode, bool has_running_handlers) const {
+  const shutdown_state state{.mode = mode,
+                             .stopped_at = signals_->stopped_at(),
+                             .has_running_handlers = has_running_handlers,
+                             .has_letters_in_flight = letters_->has_in_flight(),
+                             .is_consumer_closed = engine_.is_closed()};
+  KAFKA_ASSERT(state.stopped_at != never, "a shutdown begins with stop()");
+  return next_shutdown_step(engine_.config(), state, after({}));
+}
+
+revocation_step loop_control::check_revocation(const std::vector<topic_partition>& partitions, steady_time since,
+                                               bool may_commit, bool has_running_handlers) const {
+  const revocation_state state{.since = since,
+                               .stopped_at = signals_->stopped_at(),
+                               .may_commit = may_commit,
+                               .has_running_handlers = has_running_handlers,
+                               .has_letters_in_flight = letters_->has_in_flight(partitions),
+                               .is_consumer_closed = engine_.is_closed()};
+  return next_revocation_step(engine_.config(), state, after({}));
+}
+
+bool loop_control::pause_awaits_letters(const topic_partition& partition, steady_time since) const {
+  if (engine_.is_closed()) return false;
+  if (after({}) >= letter_deadline(engine_.config(), since, signals_->stopped_at())) return false;
+  return letters_->has_in_flight({partition});
+}
+
+// --- handlers that have not finished their record
+
+bool loop_control::may_be_caused_by_stop(const std::stop_token& stop) const noexcept {
+  if (is_interrupted(stop)) return true;
+  // Without a policy, the application gets every exception of a handler that knows nothing of the stop.
+  if (!has_policy_) return false;
+  return stop.stop_requested() || is_stopped();
+}
+
+unfinished_outcome loop_control::on_unfinished(const record_view& failed, const std::exception_ptr& thrown,
+                                               const std::stop_token& stop, failure_count count,
+                                               std::uint32_t ticket) noexcept try {
+  if (!thrown) return {};
+  if (may_be_caused_by_stop(stop)) return {};
+  const failure_verdict verdict = judge_failure(engine_.config().on_failure, failed, thrown, count, jitter_seed_++);
+  switch (verdict.next) {
+    case failure_verdict::step::retry:
+      return {.waiting = schedule_retry(failed, verdict, count)};
+    case failure_verdict::step::write_letter:
+      return {.waiting = start_letter(failed, verdict, count, ticket)};
+    case failure_verdict::step::stop:
+      break;
   }
-  return out;
+  return {.fatal = verdict.thrown};
+} catch (...) {
+  return {.fatal = std::current_exception()};
+}
+
+failed_record loop_control::schedule_retry(const record_view& failed, const failure_verdict& verdict,
+                                           failure_count count) {
+  const steady_time retry_at = after(verdict.wait);
+  ++engine_.failures.retries;
+  add_report(report_of(failed, verdict.cause, "is retried in " + std::to_string(verdict.wait.count()) + " ms"));
+  return failed_record::for_retry(count, retry_at, engine_.failures.waiting);
+}
+
+failed_record loop_control::start_letter(const record_view& failed, const failure_verdict& verdict, failure_count count,
+                                         std::uint32_t ticket) {
+  const consumer_config& config = engine_.config();
+  const dead_letter_topic& target = config.on_failure.dead_letters;
+  record content = make_letter(target, failed, {config.group_id, count.attempts, verdict.thrown});
+  error report = report_of(failed, verdict.cause, "goes to " + target.topic);
+  auto letter = std::make_shared<pending_letter>();
+  letter->ticket = ticket;
+
+  if (letter_sender_ == letter_sender::transaction) {
+    letter->content = std::move(content);
+    add_report(std::move(report));
+    return failed_record::for_unsent_letter(count, std::move(letter), engine_.failures.waiting);
+  }
+  letters_->send(engine_, failed.to_topic_partition(), std::move(content), letter);
+  add_report(std::move(report));
+  return failed_record::for_sent_letter(count, std::move(letter), engine_.failures.waiting);
 }
 
 void loop_control::add_report(error failure) {
   {
-    const std::lock_guard lock(mail_->mutex);
-    mail_->reports.push_back(std::move(failure));
-    is_congested_ = mail_->reports.size() >= reports_max;
+    const std::lock_guard lock(reports_mutex_);
+    reports_.push_back(std::move(failure));
+    has_report_backlog_ = reports_.size() >= reports_max;
   }
-  if (!signals_->has_news.exchange(true)) engine_.wake_loop();
+  const bool is_loop_woken = signals_->has_results.exchange(true);
+  if (!is_loop_woken) engine_.wake_loop();
 }
 
-void loop_control::write(const topic_partition& source, record content, const std::shared_ptr<pending_letter>& letter) {
-  std::unique_lock lock(mail_->mutex);
-  ++mail_->writing[source];
-  lock.unlock();
-  auto done = [mail = mail_, signals = signals_, weak = engine_.weak_from_this(), source,
-               letter](const error& failure) {
-    const auto engine = std::static_pointer_cast<consumer_engine>(weak.lock());
-    if (!engine) return;
-    {
-      const std::lock_guard relocked(mail->mutex);
-      letter->is_written = !failure;
-      if (failure) mail->failure = letter_failure(engine->config().on_failure.dead_letters, failure);
-      if (!failure) mail->written.push_back(letter), ++engine->failures.dead_letters;
-      if (--mail->writing[source] == 0) mail->writing.erase(source);
-      signals->has_news = true;
-    }
-    engine->wake_loop();
-  };
-  write_letter(engine_.config().on_failure.dead_letters, std::move(content), std::move(done));
-}
+// --- for the polling thread
 
 void loop_control::report(const loop_options::error_handler& on_error) {
-  if (!signals_->has_news || !signals_->has_news.exchange(false)) return;
-  std::unique_lock lock(mail_->mutex);
-  const std::vector<error> reports = std::exchange(mail_->reports, {});
-  const error failure = std::exchange(mail_->failure, {});
-  is_congested_ = false;
+  if (!signals_->has_results) return;
+  signals_->has_results = false;
+
+  std::unique_lock lock(reports_mutex_);
+  const std::vector<error> reports = std::exchange(reports_, {});
+  has_report_backlog_ = false;
   lock.unlock();
+  const error failed_letter = letters_->take_failure();
+
   for (const error& one : reports) {
-    if (engine_.is_abandoned()) return;
-    on_error ? on_error(one) : engine_.config().log(log_level::error, one.what());
+    if (engine_.is_abandoned()) return;  // on_error may destroy the consumer
+    if (on_error) {
+      on_error(one);
+    } else {
+      engine_.config().log(log_level::error, one.what());
+    }
   }
-  if (failure && !engine_.is_abandoned()) throw error(failure);
+  if (engine_.is_abandoned()) return;
+  if (failed_letter) throw error(failed_letter);
 }
 
-std::vector<std::shared_ptr<pending_letter>> loop_control::take_written() {
+std::vector<std::shared_ptr<pending_letter>> loop_control::take_acknowledged_letters() {
   if (!has_policy_) return {};
-  const std::lock_guard lock(mail_->mutex);
-  return std::exchange(mail_->written, {});
-}
-
-bool loop_control::awaits_letters(steady_time since, const std::vector<topic_partition>* partitions) const {
-  const auto longest = std::min(letter_time, engine_.config().max_poll_interval / 4);
-  if (after({}) >= std::min(deadline_after(since, longest), deadline()) || engine_.is_closed()) return false;
-  const std::lock_guard lock(mail_->mutex);
-  const auto is_writing = [this](const topic_partition& one) { return mail_->writing.contains(one); };
-  return partitions ? std::ranges::any_of(*partitions, is_writing) : !mail_->writing.empty();
+  return letters_->take_acknowledged();
 }
 
 }  // namespace kafka::client

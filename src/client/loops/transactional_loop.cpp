@@ -6,8 +6,7 @@
 
 #include "base/keys_of.hpp"
 #include "client/engine/client_base.hpp"
-#include "client/facade/consumer_facade.hpp"
-#include "client/facade/tool_producer.hpp"
+#include "client/engine/consumer_engine.hpp"
 #include "client/loops/loop_control.hpp"
 #include "client/loops/sequential/current_poll.hpp"
 #include "client/progress/failure_rules.hpp"
@@ -90,8 +89,10 @@ class raised_flag {
 
 }  // namespace
 
-transactional_loop::transactional_loop(transactional_processor_config config, std::chrono::milliseconds store_again)
+transactional_loop::transactional_loop(transactional_processor_config config, blocking_clients clients,
+                                       std::chrono::milliseconds store_again)
     : config_(checked(std::move(config))),
+      clients_(clients),
       records_max_(config_.batch_records_max),
       store_again_(store_again),
       store_again_at_(clock::now() + store_again),
@@ -118,7 +119,7 @@ transactional_loop::transactional_loop(transactional_processor_config config, st
   reader.on_rebalance.on_lost = both(&transactional_loop::on_lost, user.on_lost);
   producer_.emplace(config_.producer);
   // Committed outside the transactions, a first position could come late and move the group back.
-  consumer_ = consumer_facade::make(std::move(reader), {.has_first_positions = true});
+  consumer_ = clients_.make_consumer(std::move(reader), {.has_first_positions = true});
   if (error failure = engine().subscribe(config_.topics)) throw failure;
 }
 
@@ -139,8 +140,9 @@ bool transactional_loop::must_stop() const noexcept {
   return options_.stop.stop_requested() || engine().loops_stopped() || close_then_;
 }
 
-std::shared_ptr<transactional_loop> transactional_loop::make(transactional_processor_config config) {
-  auto whole = std::make_shared<transactional_loop>(std::move(config));
+std::shared_ptr<transactional_loop> transactional_loop::make(transactional_processor_config config,
+                                                             blocking_clients clients) {
+  auto whole = std::make_shared<transactional_loop>(std::move(config), clients);
   transactional_loop* const seen = whole.get();
   return {seen, [whole = std::move(whole)](transactional_loop*) mutable {
             whole->is_abandoned_ = true;
@@ -181,8 +183,8 @@ void transactional_loop::run(const transactional_processor::any_handler& handler
   stopped_at_.reset();
   std::exception_ptr thrown;
   try {
-    loop_control control(engine(), options_.stop, handler.takes_token(), true);
-    poll_in_hand in_hand(engine(), control, record_loop::style::transactional);
+    loop_control control(engine(), options_.stop, handler.takes_token(), loop_control::letter_sender::transaction);
+    current_poll in_hand(engine(), control, record_loop::style::transactional);
     control_ = &control;
     in_hand_ = &in_hand;
     run_rounds(handler);
@@ -274,7 +276,7 @@ bool transactional_loop::retries_login() {
 bool transactional_loop::ask_where_to_go_on() {
   const std::vector<topic_partition> which = keys_of(restart_);
   try {
-    for (const auto& [where, one] : consumer_->committed(which, attempt, {})) {
+    for (const auto& [where, one] : consumer_->committed(which, attempt)) {
       if (one.offset < 0) continue;
       first_.erase(where);
       restart_[where].offset = one.offset;
@@ -313,9 +315,9 @@ void transactional_loop::forget_replaced() {
 }
 
 std::vector<record_chunk> transactional_loop::poll(error& failure) {
-  if (std::vector<record_chunk> due = in_hand_->take_due(); !due.empty()) return due;
+  if (std::vector<record_chunk> due = in_hand_->failures().take_due(); !due.empty()) return due;
   const auto is_ending = [this] { return must_stop() || is_abandoned_ || to_throw_; };
-  const steady_time until = std::min(after(poll_timeout()), in_hand_->look_at());
+  const steady_time until = std::min(after(poll_timeout()), in_hand_->failures().next_check());
   while (!is_ending()) {
     std::vector<record_chunk> polled = engine().poll_ahead(failure, consumer_engine::error_filter::all);
     if (!polled.empty() || failure || engine().may_have_first_positions()) return polled;
@@ -367,7 +369,9 @@ void transactional_loop::work_on(const transactional_processor::any_handler& han
     if (!begin() || !handle(handler, record)) return;
     if (must_stop()) continue;
     if (is_due() && !end(false)) return;
-    if (in_hand_->is_sign_due() && !keep_alive()) return;
+    if (!in_hand_->is_keep_alive_due()) continue;
+    in_hand_->schedule_next_keep_alive();
+    if (!keep_alive()) return;
   }
 }
 
@@ -382,14 +386,14 @@ bool transactional_loop::keep_alive() {
 }
 
 bool transactional_loop::handle(const transactional_processor::any_handler& handler, const record_view& record) {
-  setback* const before = in_hand_->last_setback();
+  const failed_record* const before = in_hand_->previous_failure();
   const bool is_retry = before != nullptr;
   has_retry_ = has_retry_ || is_retry;
   has_sent_ = false;
   checks_output_ = is_retry || is_suspect(record);
   std::exception_ptr thrown;
-  if (before && before->letter) {
-    if (!write_letter(before->letter->content)) return false;
+  if (before && before->letter()) {
+    if (!write_letter(before->letter()->content)) return false;
   } else {
     transactional_output output(*this);
     try {
@@ -403,10 +407,13 @@ bool transactional_loop::handle(const transactional_processor::any_handler& hand
   if (!open_) return false;  // see send()
   if (!send_failure_ && !thrown) send_failure_ = await_output();
   if (const error why = send_failure_) {
-    if (!(checks_output_ ? rejects_record(why) : is_rejected_by_producer(why))) return give_up(why), false;
+    if (!(checks_output_ ? rejects_record(why) : is_rejected_by_producer(why))) {
+      give_up(why);
+      return false;
+    }
     thrown = std::make_exception_ptr(why);
   }
-  if (!in_hand_->settle(thrown)) {
+  if (!in_hand_->on_handler_ended(thrown)) {
     if (!has_sent_) return true;
     give_up({});
     went_back_ = false;  // only the record's partition has to wait
@@ -669,7 +676,7 @@ void transactional_loop::report(const error& failure) {
 void transactional_loop::report_attempt(const error& failure) {
   const std::error_code& cause = failure.underlying_code();
   const bool is_silent =
-      cause == failure.code() && !(producer_ && std::ranges::any_of(tool_producer::stalls_of(*producer_), is_failing));
+      cause == failure.code() && !(producer_ && std::ranges::any_of(clients_.stalls_of(*producer_), is_failing));
   const bool only_waits = is_open_outcome(failure) && (is_silent || (!was_accepted_ && is_starting_coordinator(cause)));
   // The series begins when its first attempt has ended.
   if (!only_waits || retries_.lasts(report_after - attempt, clock::now())) return report(failure);

@@ -18,6 +18,7 @@
 #include "base/backoff.hpp"
 #include "base/process.hpp"
 #include "base/time.hpp"
+#include "client/loops/blocking_clients.hpp"
 #include "client/loops/retry_series.hpp"
 #include "client/progress/loop_options.hpp"
 
@@ -25,7 +26,7 @@ namespace kafka::client {
 
 class consumer_engine;
 class loop_control;
-class poll_in_hand;
+class current_poll;
 struct record_chunk;
 
 /// The loop behind transactional_processor. Everything except counts() and metrics() runs on the thread that calls
@@ -34,12 +35,13 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
  public:
   /// What the user holds. When he lets go inside a callback of run() or close(), that call goes on with the loop alive,
   /// and ends soon.
-  [[nodiscard]] static std::shared_ptr<transactional_loop> make(transactional_processor_config config);
+  [[nodiscard]] static std::shared_ptr<transactional_loop> make(transactional_processor_config config,
+                                                                blocking_clients clients);
 
   /// Positions are stored again after `store_again` even if they have not changed, because brokers forget offsets that
   /// are not stored for offsets.retention.minutes.
-  explicit transactional_loop(transactional_processor_config config,
-                              std::chrono::milliseconds store_again = std::chrono::hours(1));
+  transactional_loop(transactional_processor_config config, blocking_clients clients,
+                     std::chrono::milliseconds store_again = std::chrono::hours(1));
   transactional_loop(const transactional_loop&) = delete;
   transactional_loop& operator=(const transactional_loop&) = delete;
   /// Aborts an open transaction and leaves the group, within close_guard::default_timeout.
@@ -133,8 +135,9 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   void pause();
 
   const transactional_processor_config config_;
+  const blocking_clients clients_;
   std::optional<producer> producer_;
-  std::shared_ptr<consumer_facade> consumer_;
+  std::unique_ptr<blocking_consumer> consumer_;
   bool initialized_ = false;   // producer_ has ended what its predecessor left open
   bool ready_ = false;         // and the consumer is at the stored positions
   bool was_accepted_ = false;  // an earlier producer was initialized
@@ -182,7 +185,7 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   bool went_back_ = false;  // in this round: the records of the poll are read again
   /// The records of the last poll are being handled, and some of them wait.
   bool in_the_middle_ = false;
-  poll_in_hand* in_hand_ = nullptr;  // null outside run()
+  current_poll* in_hand_ = nullptr;  // null outside run()
   loop_control* control_ = nullptr;  // the same
   const std::chrono::milliseconds store_again_;
   clock::time_point store_again_at_;

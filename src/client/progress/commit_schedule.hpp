@@ -10,6 +10,7 @@
 
 #include <kafka/config.hpp>
 
+#include "base/assertion.hpp"
 #include "base/deadline.hpp"
 #include "base/time.hpp"
 
@@ -60,7 +61,8 @@ class commit_schedule {
   }
   /// Whether a renewal begins with this periodic commit. With auto_commit, that commit itself renews all offsets.
   [[nodiscard]] bool take_renewal(steady_time now) noexcept {
-    if (config_.auto_commit || now < renew_at_) return false;
+    if (config_.auto_commit) return false;
+    if (now < renew_at_) return false;
     renew_at_ = now + renewal_time;
     return true;
   }
@@ -71,7 +73,9 @@ class commit_schedule {
 
   /// For a poll that makes no periodic commit: the time for set_overdue(), unless the present one is still right.
   [[nodiscard]] std::optional<steady_time> overdue_after_poll(steady_time now) const noexcept {
-    if (const steady_time due = overdue_at_; due != never && due >= periodic_at_) return std::nullopt;
+    const steady_time due = overdue_at_;
+    const bool is_still_right = due != never && due >= periodic_at_;
+    if (is_still_right) return std::nullopt;
     return deadline_after(now, config_.auto_commit_interval + poll_slack);
   }
   /// Returns whether `when` is earlier than the time that it replaces, so that the strand must be told. Needs no lock.
@@ -79,7 +83,8 @@ class commit_schedule {
   /// True once, when that time has come. Needs no lock.
   [[nodiscard]] bool take_overdue(steady_time now) noexcept {
     steady_time due = overdue_at_;
-    return now >= due && overdue_at_.compare_exchange_strong(due, never);
+    if (now < due) return false;
+    return overdue_at_.compare_exchange_strong(due, never);
   }
 
   // --- commits of a loop
@@ -94,8 +99,10 @@ class commit_schedule {
   [[nodiscard]] action on_progress(bool has_uncommitted, steady_time now) noexcept {
     if (!loop_commits_) return {};
     if (may_hold_ && now < interval_ends_at_) {
-      const bool is_new = has_uncommitted && held_until_.exchange(interval_ends_at_) > interval_ends_at_;
-      return {.wake_by = is_new ? interval_ends_at_ : never};
+      if (!has_uncommitted) return {};
+      const steady_time before = held_until_.exchange(interval_ends_at_);
+      if (before <= interval_ends_at_) return {};  // the strand already wakes in time
+      return {.wake_by = interval_ends_at_};
     }
     held_until_ = never;
     is_deferred_ = open_ >= open_loop_commits_max;
@@ -105,7 +112,10 @@ class commit_schedule {
     ++open_;
     interval_ends_at_ = deadline_after(now, config_.loop_commit_interval);
   }
-  void on_commit_ended() noexcept { --open_; }
+  void on_commit_ended() noexcept {
+    KAFKA_ASSERT(open_ > 0, "each commit of a loop ends once");
+    --open_;
+  }
   [[nodiscard]] bool has_open_commits() const noexcept { return open_ > 0; }
   /// Whether a commit was deferred, which the caller then makes.
   [[nodiscard]] bool take_deferred() noexcept { return std::exchange(is_deferred_, false); }
@@ -120,7 +130,7 @@ class commit_schedule {
   [[nodiscard]] bool is_held_due(steady_time now) const noexcept { return now >= held_until_.load(); }
   /// Whether a commit was held back, which the caller then makes.
   [[nodiscard]] bool take_held() noexcept { return held_until_.exchange(never) != never; }
-  /// Holds back a commit that is due, if there is one, until the next look at a rebalance.
+  /// Holds back a commit that is due, if there is one, until the next `rebalance_check`.
   void postpone_held(steady_time now) noexcept {
     if (held_until_.load() != never) held_until_ = now + rebalance_check;
   }
@@ -131,8 +141,9 @@ class commit_schedule {
 
  private:
   [[nodiscard]] steady_time next_periodic(steady_time now) const noexcept {
-    const auto usual = config_.auto_commit_interval;
-    return deadline_after(now, loop_commits_ ? std::max(usual, config_.loop_commit_interval) : usual);
+    std::chrono::milliseconds interval = config_.auto_commit_interval;
+    if (loop_commits_) interval = std::max(interval, config_.loop_commit_interval);
+    return deadline_after(now, interval);
   }
 
   const consumer_config& config_;

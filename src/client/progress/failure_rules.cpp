@@ -18,27 +18,55 @@ std::exception_ptr inner_of(const std::exception_ptr& thrown) {
     return outer.nested_ptr();
   } catch (...) {
     const exception_unwrapper unwrap = asio_unwrapper;
-    return unwrap ? unwrap(thrown) : nullptr;
+    if (!unwrap) return nullptr;
+    return unwrap(thrown);
   }
 }
 
-/// For an exception that is not ours, but may contain one that is.
+/// For an exception that is not a kafka::error, but may contain one.
 error cause_within(const std::exception_ptr& thrown, const char* text) {
   const std::exception_ptr inner = inner_of(thrown);
-  const error cause = inner ? cause_of(inner) : error(client_errc::handler_failed);
+  if (!inner) return {client_errc::handler_failed, text};
+  const error cause = cause_of(inner);
+  if (cause == client_errc::handler_failed) return {client_errc::handler_failed, text};
   // If the second operation of `a && b` fails, Asio cancels the first one, and keeps only the exception of that.
-  if (cause == client_errc::handler_failed || cause == client_errc::cancelled)
-    return {client_errc::handler_failed, text};
+  if (cause == client_errc::cancelled) return {client_errc::handler_failed, text};
   return cause.with_context(text);
 }
 
-failure_action usual_action(const error& cause) {
-  if (cause == client_errc::malformed_record || cause == client_errc::incompatible_record)
-    return failure_action::dead_letter;
-  if (!is_ours(cause.code()) || cause == client_errc::handler_failed || cause.concerns_record() ||
-      rejects_record(cause))
-    return failure_action::retry;
-  return cause.retriable() ? failure_action::wait : failure_action::stop;
+/// The action unless failure_policy::classify chooses another.
+failure_action default_action(const error& cause) {
+  // Decoding fails in the same way each time.
+  if (cause == client_errc::malformed_record) return failure_action::dead_letter;
+  if (cause == client_errc::incompatible_record) return failure_action::dead_letter;
+
+  // Nothing is known about the application's own errors.
+  if (!is_ours(cause.code())) return failure_action::retry;
+  if (cause == client_errc::handler_failed) return failure_action::retry;
+
+  if (cause.concerns_record()) return failure_action::retry;
+  if (rejects_record(cause)) return failure_action::retry;
+
+  // The record is not at fault: the handler's Kafka client has an outage, or a problem that a person must fix.
+  if (cause.retriable()) return failure_action::wait;
+  return failure_action::stop;
+}
+
+/// `attempts` includes the one that has just failed.
+failure_verdict::step step_for(const failure_policy& policy, failure_action action, std::int32_t attempts) {
+  switch (action) {
+    case failure_action::stop:
+      return failure_verdict::step::stop;
+    case failure_action::wait:
+      return failure_verdict::step::retry;
+    case failure_action::retry:
+      if (attempts < policy.attempts) return failure_verdict::step::retry;
+      break;
+    case failure_action::dead_letter:
+      break;
+  }
+  if (policy.dead_letters.topic.empty()) return failure_verdict::step::stop;
+  return failure_verdict::step::write_letter;
 }
 
 }  // namespace
@@ -59,11 +87,13 @@ error cause_of(const std::exception_ptr& thrown) {
   } catch (const error& known) {
     return known;
   } catch (const std::system_error& coded) {
-    return is_ours(coded.code()) ? error(coded.code(), coded.what()) : cause_within(thrown, coded.what());
+    if (is_ours(coded.code())) return error(coded.code(), coded.what());
+    return cause_within(thrown, coded.what());
   } catch (const std::exception& other) {
     return cause_within(thrown, other.what());
   } catch (const std::nested_exception& other) {
-    return other.nested_ptr() ? cause_of(other.nested_ptr()) : error(client_errc::handler_failed);
+    if (other.nested_ptr()) return cause_of(other.nested_ptr());
+    return client_errc::handler_failed;
   } catch (...) {
     return client_errc::handler_failed;
   }
@@ -73,19 +103,21 @@ failure_verdict judge_failure(const failure_policy& policy, const record_view& r
                               failure_count& count, std::uint64_t random) {
   failure_verdict out{.thrown = thrown, .cause = cause_of(thrown)};
   if (!is_on(policy)) return out;
-  failure_action action = usual_action(out.cause);
+  failure_action action = default_action(out.cause);
   try {
     if (policy.classify) action = policy.classify({record, count.attempts + 1, thrown, out.cause, action});
   } catch (...) {
     return {.thrown = std::current_exception(), .cause = cause_of(std::current_exception())};
   }
+  // An outage uses up no attempt.
   if (action != failure_action::wait) ++count.attempts;
-  if (action == failure_action::wait || (action == failure_action::retry && count.attempts < policy.attempts)) {
+
+  out.next = step_for(policy, action, count.attempts);
+  if (out.next == failure_verdict::step::retry) {
+    const backoff delays{policy.backoff, std::max(policy.backoff, policy.backoff_max)};
     random_source jitter(random);
-    out.next = failure_verdict::step::retry;
-    out.wait = backoff{policy.backoff, std::max(policy.backoff, policy.backoff_max)}.wait(count.failures++, jitter);
-  } else if (action != failure_action::stop && !policy.dead_letters.topic.empty()) {
-    out.next = failure_verdict::step::write_letter;
+    out.wait = delays.wait(count.failures, jitter);
+    ++count.failures;
   }
   return out;
 }

@@ -40,6 +40,7 @@ using exception_unwrapper = std::exception_ptr (*)(const std::exception_ptr& thr
 /// The blocking library must not know the application's Asio. So the asynchronous part sets this, if it is linked.
 inline std::atomic<exception_unwrapper> asio_unwrapper{nullptr};  // NOLINT(*-avoid-non-const-global-variables)
 
+/// Whether this library has defined the code.
 [[nodiscard]] inline bool is_ours(const std::error_code& code) {
   return std::string_view(code.category().name()).starts_with("kafka.");
 }
@@ -56,8 +57,11 @@ inline std::atomic<exception_unwrapper> asio_unwrapper{nullptr};  // NOLINT(*-av
   return is_rejected_by_producer(why) || is_rejected_by_broker(why);
 }
 
+/// False for the default policy, with which each exception ends the loop.
 [[nodiscard]] inline bool is_on(const failure_policy& policy) noexcept {
-  return policy.attempts > 1 || !policy.dead_letters.topic.empty() || policy.classify;
+  if (policy.attempts > 1) return true;
+  if (policy.classify) return true;
+  return !policy.dead_letters.topic.empty();
 }
 
 /// The one place that decides between a retry, a dead letter and the end of the loop. Updates `count`. `random` chooses

@@ -11,8 +11,8 @@
 namespace kafka::client {
 
 /// Decides which record a free thread handles next, and tracks how far each partition is processed. Pure: the caller
-/// keeps the records themselves, by ticket, and reports when a record is handled. A record is "in hand" from the time
-/// that a thread takes it until it is finished, failed or put back.
+/// keeps the records themselves, by ticket, and reports when a record is handled. A record counts as taken from the
+/// time that a thread takes it until it is finished, failed or put back.
 ///
 /// What always holds:
 /// - Records with equal keys are taken in the order in which they were added, and by only one thread at a time.
@@ -26,27 +26,27 @@ class key_schedule {
  public:
   using ticket = std::uint32_t;
   /// Identifies the queue of one partition's records, from the partition's assignment or its last seek on.
-  using line = std::uint32_t;
+  using queue_id = std::uint32_t;
   static constexpr std::uint32_t none = UINT32_MAX;
 
-  /// `from` is the offset of the first record that will be added, or lower. `is_stored`: beyond() must fit into a
+  /// `from` is the offset of the first record that will be added, or lower. `commits_ranges`: beyond() must fit into a
   /// commit.
-  [[nodiscard]] line open(std::int64_t from, std::int32_t leader_epoch, bool is_stored = true);
+  [[nodiscard]] queue_id open(std::int64_t from, std::int32_t leader_epoch, bool commits_ranges = true);
   /// Forgets the partition. Its records that threads have taken stay taken until they are finished, and other records
   /// with their keys wait until then. The tickets of the partition's remaining records are appended to `dropped`.
-  void close(line which, std::vector<ticket>& dropped);
+  void close(queue_id which, std::vector<ticket>& dropped);
 
   /// The log was truncated, and the next record will have this offset. Forgets the records from there on as close()
   /// does, whether they are handled or not.
-  void rewind(line which, std::int64_t offset, std::int32_t leader_epoch, std::vector<ticket>& dropped);
+  void rewind(queue_id which, std::int64_t offset, std::int32_t leader_epoch, std::vector<ticket>& dropped);
 
   /// Allocates what is needed to add and finish this many more records. Returns an upper bound for their tickets.
   std::size_t reserve(std::size_t more);
-  /// Adds a record. The offsets in a partition's queue (`line`) must increase, except after rewind(). Records with an
+  /// Adds a record. The offsets in a partition's queue must increase, except after rewind(). Records with an
   /// equal `key` are handled in the order in which they were added, even if they are in different partitions.
-  ticket add(line to, std::int64_t offset, std::int32_t leader_epoch, std::uint64_t key, std::uint32_t bytes);
+  ticket add(queue_id to, std::int64_t offset, std::int32_t leader_epoch, std::uint64_t key, std::uint32_t bytes);
   /// Speeds up an add() of this key that follows soon.
-  KAFKA_ALWAYS_INLINE void expect(std::uint64_t key) const noexcept { last_of_key_.prefetch(key); }
+  KAFKA_ALWAYS_INLINE void prefetch_key(std::uint64_t key) const noexcept { last_of_key_.prefetch(key); }
   /// Takes the next record that is ready. Returns `none` if no record can be taken now.
   [[nodiscard]] ticket take();
   /// Takes the next record with the same key as `after`, for the thread that has taken `after` and will handle both in
@@ -60,20 +60,21 @@ class key_schedule {
   /// Marks a record as handled. All earlier records with its key must be handled too. The ticket may then be reused.
   void finish(ticket one);
   /// Marks a record whose handler has started and failed. Later records with its key are blocked until retry(),
-  /// give_up(), close() or rewind(). Returns false, and drops the record, if close() or rewind() has already removed
-  /// it from its partition's queue.
+  /// finish_failed(), close() or rewind(). Returns false, and drops the record, if close() or rewind() has already
+  /// removed it from its partition's queue.
   bool fail(ticket one);
   /// Lets a failed record be taken again.
-  void retry(ticket one) { make_ready(one); }
+  void retry(ticket one);
   /// Marks a failed record as handled.
-  void give_up(ticket one) {
-    put_in_hand(slots_[one]);
-    finish(one);
-  }
+  void finish_failed(ticket one);
   /// While a partition is frozen, none of its records can be taken.
-  void freeze(line which, bool is_frozen = true) {
-    lines_[which].is_frozen = is_frozen;
-    offer(which);
+  void freeze(queue_id which) noexcept {
+    queues_[which].is_frozen = true;
+    update_available(which);
+  }
+  void unfreeze(queue_id which) noexcept {
+    queues_[which].is_frozen = false;
+    update_available(which);
   }
 
   /// The number of records that are not handled yet, whether taken or waiting, and the sum of their bytes. Taken
@@ -81,22 +82,31 @@ class key_schedule {
   struct load {
     std::size_t records = 0;
     std::size_t bytes = 0;
+
+    void add(std::size_t record_bytes) noexcept {
+      ++records;
+      bytes += record_bytes;
+    }
+    void remove(std::size_t record_bytes) noexcept {
+      --records;
+      bytes -= record_bytes;
+    }
   };
   [[nodiscard]] const load& all() const noexcept { return all_; }
-  [[nodiscard]] const load& of(line which) const noexcept { return lines_[which].unfinished; }
+  [[nodiscard]] const load& of(queue_id which) const noexcept { return queues_[which].unfinished; }
   /// How many records have a free key, in partitions that are not held up. take() succeeds unless this is 0.
   [[nodiscard]] std::size_t ready() const noexcept { return ready_; }
-  [[nodiscard]] std::size_t ready(line which) const noexcept { return lines_[which].offered; }
+  [[nodiscard]] std::size_t ready(queue_id which) const noexcept { return queues_[which].available; }
   /// `none` after close() or rewind() has removed the record from its partition's queue.
-  [[nodiscard]] line line_of(ticket one) const noexcept { return slots_[one].of; }
+  [[nodiscard]] queue_id queue_of(ticket one) const noexcept { return slots_[one].queue; }
   /// How many records of this partition threads have taken and not yet finished, failed or put back.
-  [[nodiscard]] std::size_t in_hand(line which) const noexcept { return lines_[which].in_hand; }
+  [[nodiscard]] std::size_t taken(queue_id which) const noexcept { return queues_[which].taken; }
   /// The same for all partitions, including closed ones.
-  [[nodiscard]] std::size_t in_hand() const noexcept { return in_hand_; }
+  [[nodiscard]] std::size_t taken() const noexcept { return taken_; }
   /// Appends the tickets of the partition's unfinished records, except those that a thread has at present.
-  void append_waiting(line which, std::vector<ticket>& out) const;
+  void append_waiting(queue_id which, std::vector<ticket>& out) const;
   /// How many records of the partition were finished since open().
-  [[nodiscard]] std::uint64_t finished(line which) const noexcept { return lines_[which].finished; }
+  [[nodiscard]] std::uint64_t finished(queue_id which) const noexcept { return queues_[which].finished; }
 
   struct position {
     std::int64_t offset = 0;
@@ -104,15 +114,21 @@ class key_schedule {
     /// `offset`.
     std::int32_t leader_epoch = -1;
   };
-  [[nodiscard]] position position_of(line which) const noexcept;
+  [[nodiscard]] position position_of(queue_id which) const noexcept;
   /// The offset after the last record that was added for this partition and not dropped since.
-  [[nodiscard]] std::int64_t end(line which) const noexcept { return lines_[which].end; }
+  [[nodiscard]] std::int64_t end(queue_id which) const noexcept { return queues_[which].end; }
   /// The partition's offset ranges that are handled beyond position_of(). Offsets below `skipped_end` that were never
   /// added count as handled too, because the caller may have skipped them as handled earlier.
-  [[nodiscard]] processed_ranges beyond(line which, std::int64_t skipped_end = 0) const;
+  [[nodiscard]] processed_ranges beyond(queue_id which, std::int64_t skipped_end = 0) const;
 
  private:
-  enum class state : std::uint8_t { free, waiting, ready, in_hand, failed };
+  enum class state : std::uint8_t {
+    free,     ///< The slot has no record.
+    waiting,  ///< An earlier record with its key is unfinished.
+    ready,
+    taken,
+    failed,
+  };
   struct links {
     ticket before = none;
     ticket after = none;
@@ -121,12 +137,13 @@ class key_schedule {
     std::int64_t offset = 0;
     std::uint64_t key = 0;
     links same_key;
-    links same_line;
+    links same_queue;
     /// Its children in partition::ready.
-    links heap;
+    ticket left = none;
+    ticket right = none;
     /// How many gaps in the offsets precede it in its partition.
     std::uint32_t gaps = 0;
-    line of = none;
+    queue_id queue = none;
     std::int32_t epoch_before = -1;
     std::uint32_t bytes = 0;
     state now = state::free;
@@ -142,23 +159,23 @@ class key_schedule {
     ticket first = none;
     ticket last = none;
     load unfinished;
-    std::size_t in_hand = 0;
+    std::size_t taken = 0;
     std::uint64_t finished = 0;
     bool is_frozen = false;
-    bool is_stored = true;
+    bool commits_ranges = true;
     /// The records whose keys are free: a skew heap by offset, which needs no allocation, with its root, its last
-    /// record and its size. `offered` is that size, or 0 while the root must not be taken.
+    /// record and its size. `available` is that size, or 0 while the root must not be taken.
     ticket ready = none;
     ticket last_ready = none;
     std::size_t ready_count = 0;
-    std::size_t offered = 0;
-    /// The sequences of consecutive offsets that are neither handled nor in hand. Stored progress has a range for each.
+    std::size_t available = 0;
+    /// The sequences of consecutive offsets that are neither handled nor taken. Stored progress has a range for each.
     std::int64_t runs = 0;
     /// slot::gaps of the last record that was added, and of the last one that was taken.
     std::uint32_t gaps = 0;
     std::uint32_t gaps_taken = 0;
-    /// The next partition in the queue for take(), or this one if it is the last; `none` if it is not in the queue.
-    line next_turn = none;
+    /// The next partition in line for take(), or this one if it is the last; `none` if it is not in line.
+    queue_id next_turn = none;
   };
   /// Maps each key with unfinished records to its last record. This is a hash table with linear probing, so that a key
   /// needs no allocation of its own.
@@ -196,28 +213,34 @@ class key_schedule {
   void make_ready(ticket one);
   [[nodiscard]] ticket merge(ticket one, ticket other) noexcept;
   /// Updates what take() knows of a partition. Call it after each change of the partition.
-  void offer(line which) noexcept;
+  void update_available(queue_id which) noexcept;
   /// How partition::runs changes when this record is taken.
   [[nodiscard]] int runs_added_by(const slot& one) const noexcept;
+  /// Whether `other` is a record at this offset that is neither handled nor taken.
+  [[nodiscard]] bool waits_at(ticket other, std::int64_t offset) const noexcept;
   [[nodiscard]] bool may_take(const slot& one) const noexcept;
-  void put_in_hand(slot& one);
+  /// Whether beyond() would still fit into a commit if this record were handled.
+  [[nodiscard]] bool fits_into_commit(const slot& one) const noexcept;
+  [[nodiscard]] ticket allocate_slot();
+  void mark_taken(slot& one);
   /// Removes the record from the lists of its key and of its partition, and frees its slot.
   void remove(ticket one);
-  void leave_line(slot& one);
+  void leave_queue(slot& one);
+  void leave_key(const slot& one);
   /// Takes the records from this offset on out of the partition's queue. Records that a thread has taken keep blocking
   /// their keys; the others are dropped.
-  void forget_from(line which, std::int64_t offset, std::vector<ticket>& dropped);
+  void forget_from(queue_id which, std::int64_t offset, std::vector<ticket>& dropped);
 
   std::vector<slot> slots_;
   std::vector<ticket> free_;
-  std::vector<partition> lines_;
-  std::vector<line> free_lines_;
+  std::vector<partition> queues_;
+  std::vector<queue_id> free_queues_;
   key_table last_of_key_;
-  /// The ends of the queue of partitions for take().
-  line first_turn_ = none;
-  line last_turn_ = none;
+  /// The first and the last partition in line for take().
+  queue_id first_turn_ = none;
+  queue_id last_turn_ = none;
   std::size_t ready_ = 0;
-  std::size_t in_hand_ = 0;  // the records that threads have taken, including those of closed partitions
+  std::size_t taken_ = 0;  // the records that threads have taken, including those of closed partitions
   load all_;
 };
 

@@ -17,7 +17,9 @@ struct loop_options {
   /// For a blocking call, whose `on_error` outlives the loop. A copy would have state of its own, so this refers to it.
   [[nodiscard]] static loop_options of_call(std::stop_token stop, const error_handler& on_error,
                                             std::size_t threads = 1) {
-    return {on_error ? error_handler(std::cref(on_error)) : nullptr, threads, std::move(stop)};
+    loop_options out{.concurrency = threads, .stop = std::move(stop)};
+    if (on_error) out.on_error = std::cref(on_error);
+    return out;
   }
 
   /// May be empty.

@@ -24,18 +24,20 @@ class loop_signals {
     if (stopped_at() != never) source.request_stop();
     return source.get_token();
   }
-  /// These partitions are going.
+  /// These partitions are being revoked, or are lost.
   void stop(const std::vector<topic_partition>& partitions) {
     for (const topic_partition& where : partitions) source_of(where).request_stop();
   }
-  /// They are gone, and get new tokens if they come again.
+  /// They get new tokens if they are assigned again.
   void forget(const std::vector<topic_partition>& partitions) {
     const std::lock_guard lock(mutex_);
     for (const topic_partition& where : partitions) sources_.erase(where);
   }
   /// The loop is ending. Only the first call counts.
   void stop_all(steady_time now) {
-    if (steady_time before = never; !stopped_at_.compare_exchange_strong(before, now)) return;
+    steady_time before = never;
+    const bool is_first_call = stopped_at_.compare_exchange_strong(before, now);
+    if (!is_first_call) return;
     std::unique_lock lock(mutex_);
     const std::vector<topic_partition> all = keys_of(sources_);
     lock.unlock();
@@ -43,9 +45,9 @@ class loop_signals {
   }
   [[nodiscard]] steady_time stopped_at() const noexcept { return stopped_at_; }
 
-  /// A handler has failed or a dead letter has its outcome, so waits for records end until the loop has looked.
-  std::atomic<bool> has_news{false};
-  /// The IO thread looks for a stop and for its deadline. Set it before the loop is connected to the engine.
+  /// A handler has failed or a dead letter has its result. No poll waits until the loop has reset this.
+  std::atomic<bool> has_results{false};
+  /// The IO thread checks for a stop and for stop_timeout. Set it before the loop is connected to the engine.
   bool is_watched = false;
 
  private:

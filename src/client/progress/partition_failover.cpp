@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "client/progress/partition_table.hpp"
+#include "client/progress/assigned_partition.hpp"
 
 namespace kafka::client {
 
@@ -35,21 +35,25 @@ void partition_failover::keep_former_log(assigned_partition& one) {
 
 void partition_failover::on_queried(const topic_partition& where, std::int64_t offset) {
   constexpr std::size_t offsets_max = 16;  // a monitor may query forever without a poll
-  if (!has_unreported_ && !former_cluster_) return;
+  const bool is_changing_log = has_unreported_ || former_cluster_;
+  if (!is_changing_log) return;
   std::vector<std::int64_t>& offsets = queried_[where];
   if (offsets.size() == offsets_max) offsets.erase(offsets.begin());
   offsets.push_back(offset);
 }
 
 bool partition_failover::was_queried(const topic_partition& where, std::int64_t offset) const {
-  return queried_.contains(where) && std::ranges::count(queried_.at(where), offset) > 0;
+  const auto found = queried_.find(where);
+  if (found == queried_.end()) return false;
+  return std::ranges::count(found->second, offset) > 0;
 }
 
 void partition_failover::report(std::map<topic_partition, assigned_partition>& partitions) {
-  if (!std::exchange(has_unreported_, false)) return;
+  if (!has_unreported_) return;
+  has_unreported_ = false;
   for (auto& [where, one] : partitions) {
     if (one.at.offset) one.former_log.reset();
-    has_unreported_ = has_unreported_ || one.former_log;
+    if (one.former_log) has_unreported_ = true;
   }
   if (!has_unreported_) queried_.clear();
 }

@@ -17,7 +17,7 @@ struct assigned_partition;
 class partition_failover {
  public:
   /// Call it when the consumer has failed over to the cluster with this `number`. Afterwards, call leave_with_group()
-  /// or partition_table::carry_over for each partition.
+  /// or partition_table::restart_after_failover for each partition.
   void enter_cluster(std::uint64_t number, error cause);
   [[nodiscard]] std::uint64_t cluster_number() const noexcept { return cluster_number_; }
   [[nodiscard]] error cause_for(const topic_partition& where) const { return cause_.with_partition(where); }

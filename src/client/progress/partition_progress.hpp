@@ -26,6 +26,11 @@ struct progress_mark {
   std::int32_t leader_epoch = -1;
 };
 
+[[nodiscard]] inline progress_mark later_of(progress_mark one, progress_mark other) noexcept {
+  if (other.offset > one.offset) return other;
+  return one;
+}
+
 /// How far the application has got with a record that a poll has taken from the fetched_queue.
 enum class progress_stage : std::uint8_t {
   /// A poll has returned the record, or its handler has been called. The application's commit() covers these records.
@@ -51,16 +56,16 @@ struct partition_progress {
   /// The offsets after the first unprocessed record that run_parallel has already processed.
   std::optional<processed_ranges> beyond = {};
   /// For each open_poll, by its round: its first record of this partition that no iteration has passed.
-  std::map<std::uint64_t, progress_mark> unpassed = {};
+  std::map<std::uint64_t, progress_mark> open_polls = {};
   /// The latest commit. The records before it count as processed, even if no iteration has passed them.
-  progress_mark vouched{-1};
+  progress_mark latest_commit{-1};
   /// The offset at which polls have begun to read from this position.
   std::int64_t first_read = INT64_MAX;
 
   /// The records from `to` on will be read again, or are gone, so earlier polls and commits say nothing about them.
   void go_back_to(progress_mark to) {
-    std::erase_if(unpassed, [&](const auto& poll) { return poll.second.offset >= to.offset; });
-    if (vouched.offset > to.offset) vouched = to;
+    std::erase_if(open_polls, [&](const auto& poll) { return poll.second.offset >= to.offset; });
+    if (latest_commit.offset > to.offset) latest_commit = to;
   }
 };
 
@@ -68,7 +73,7 @@ struct partition_progress {
 struct open_poll {
   std::shared_ptr<iteration_mark> mark;
   std::uint64_t round = 0;
-  /// The partitions that have an entry in partition_progress::unpassed, and the iteration_mark::passed that it shows.
+  /// The partitions that have an entry in partition_progress::open_polls, and the iteration_mark::passed that it shows.
   std::vector<topic_partition> partitions = {};
   std::size_t passed = 0;
 };

@@ -19,145 +19,16 @@
 #include "base/time.hpp"
 #include "client/consume/assignment_change.hpp"
 #include "client/consume/consume_messages.hpp"
+#include "client/progress/assigned_partition.hpp"
 #include "client/progress/partition_failover.hpp"
 #include "client/progress/partition_progress.hpp"
-#include "client/progress/skip_filter.hpp"
 #include "protocol/records/record_chunk.hpp"
 
 namespace kafka::client {
 
-/// What is known of a partition's log. Replaced when its topic is recreated, and after a failover.
-struct log_state {
-  /// The id of the topic whose records were last returned or, until there are any, first fetched. The topic may have
-  /// been recreated since.
-  uuid topic_id = {};
-  /// The topic id to use while `topic_id` is zero. It comes from the assignment, or from before a seek to a position
-  /// that is not an offset.
-  uuid known_topic_id = {};
-  /// The topic_recreated error that a poll has yet to return, and the id of the new topic.
-  error recreation = {};
-  uuid new_topic_id = {};
-  /// Whether the position at which the partition starts (its "first position") has yet to be committed. `automatic`: it
-  /// is committed only if the consumer commits automatically, by auto_commit or in a loop.
-  enum class first_commit : std::uint8_t { none, automatic, always };
-  first_commit first = first_commit::none;
-  /// A commit of the partition's start position has been requested. For a partition that was added to its topic, that
-  /// commit may have offset 0, and `first` then stays set until the exact offset is committed too.
-  bool has_sent_first = false;
-  /// consumer_engine::is_at_end has returned false once, to make the application poll so that the partition's start
-  /// position is committed.
-  bool has_denied_end = false;
-  /// The group's committed offset, or -1 if none is known.
-  std::int64_t stored = -1;
-  std::optional<std::int64_t> end_offset = {};
-  std::optional<std::int64_t> stable_end = {};
-  /// The highest fetched::gap_end.
-  std::int64_t gap_end = -1;
-  /// The position has skipped offsets without records to return, such as transaction markers or aborted records.
-  bool has_passed_offsets = false;
-  /// The records after the position that the group has already processed. Loops skip them.
-  std::optional<skip_filter> filter = {};
-  /// The latest commit of the partition. Set only while the coordinator may hold commit metadata in which run_parallel
-  /// lists processed records.
-  std::optional<group::stored_offset> ranges_commit = {};
-  /// Whether run_parallel's list of processed records must be removed from the commit metadata. `needed`: polls are
-  /// going to return listed records again. `requested`: the commit that removes the list is pending, and polls return
-  /// nothing from the partition. If the list stayed and this consumer crashed after repeating a record, the next owner
-  /// would skip the later records with the same key, so an older record would be the last one processed.
-  enum class removal : std::uint8_t { none, needed, requested };
-  removal ranges_removal = removal::none;
-};
-
-/// The position at which a partition is read. Replaced by a seek, and when the topic is recreated.
-struct position_state {
-  /// The offset at which the next poll continues, usually the one after the last record that a poll has taken from the
-  /// fetched_queue. Empty while the position is being looked up. `progress` says how far the application lags behind
-  /// this offset.
-  std::optional<std::int64_t> offset = {};
-  /// The leader epoch that belongs to `offset`, or -1. It is usually that of the batch before `offset`; see
-  /// fetched_set::reached.
-  std::int32_t leader_epoch = -1;
-  partition_progress progress = {};
-  /// The end offset that was last passed to on_partition_end.
-  std::int64_t reported_end = -1;
-  /// What has happened last: the position was assigned, it was moved by records or a seek, async_commit has
-  /// committed it as it is, or the application has committed an offset of its own choice.
-  enum class event : std::uint8_t { assigned, moved, saved, committed };
-  event last = event::assigned;
-  /// A move that is reported once the new position has been looked up, such as the first offset in a recreated topic or
-  /// in another cluster. Its `to` is not set yet.
-  std::optional<position_move> unfinished_move = {};
-  /// The position that was requested by the assignment or by the last seek.
-  position wanted = position::stored();
-  /// The id of the topic in which this position is known to be valid. Unset while the position is unconfirmed.
-  std::optional<uuid> valid_in = {};
-  /// The group's committed offset, if a manual assignment has started there and this consumer has committed nothing
-  /// since, apart from committing the same offset again to keep it from expiring.
-  std::optional<std::int64_t> group_offset = {};
-  /// This consumer's latest commit of the partition, and its offset once the coordinator has acknowledged it.
-  operation_id last_commit = 0;
-  std::optional<group::stored_offset> acknowledged = {};
-};
-
-/// One assigned partition as the application sees it. Events such as a seek or a recreation of the topic replace `at`
-/// or `log` as a whole. State that must survive those events is in the other members.
-struct assigned_partition {
-  std::shared_ptr<const std::string> topic;
-  /// Identifies the group's assignment of this partition, so that a commit from before a loss can be rejected after the
-  /// partition was assigned again. 0 if the application has assigned the partition, which the group then cannot revoke.
-  std::uint64_t ownership_id = 0;
-  /// Changes whenever fetching restarts, such as after a seek. Results that were fetched under another version are
-  /// outdated.
-  std::uint64_t version = 0;
-  /// The `version` at the last assignment or seek, and the value that `seek_version` had when a poll last read from the
-  /// partition.
-  std::uint64_t seek_version = 0;
-  std::uint64_t polled_seek_version = 0;
-  /// The value of partition_table's `turn_` counter when the partition was last assigned, moved by a seek or committed
-  /// explicitly. Until partition_table::end_turn increments the counter, the application may still choose another
-  /// position.
-  std::uint64_t chosen_in = 0;
-  bool paused = false;
-  bool suspended = false;  // see partition_table::set_suspended
-  bool is_held = false;    // see consumer_reader::pace_fetching
-  /// The partition is being revoked or is lost, and the rebalance listener is being told.
-  bool is_going = false;
-  /// The member has lost the partition, but no poll has reported that yet.
-  bool is_lost = false;
-  /// The partition has started at the group's committed offset, or this consumer has committed an offset for it. Only
-  /// then does it restart at the group's offset after a failover.
-  bool uses_group = false;
-  /// After a failover or a recreation of the topic: the former cluster and topic id, to which the application's offsets
-  /// are taken to refer until it has been told of the change.
-  std::optional<group::log_id> former_log;
-  /// The number of the cluster whose records were last returned. A commit of any offset other than the current position
-  /// is taken to refer to that cluster.
-  std::uint64_t read_cluster = 0;
-  /// unacknowledged_offsets() has left the partition out, and nothing can have changed it since.
-  bool is_settled = false;
-  log_state log;
-  position_state at;
-
-  /// Arranges that the next known position is reported as a position_move from `from`. If a move is already pending,
-  /// its origin is kept.
-  void begin_move(const topic_partition& where, std::int64_t from, error cause) {
-    at.unfinished_move = {where, at.unfinished_move ? at.unfinished_move->from : from, -1, std::move(cause)};
-  }
-  /// The topic that the user's offsets of this partition belong to; zero if that is not known.
-  [[nodiscard]] const uuid& users_topic_id() const noexcept {
-    if (former_log) return former_log->topic;
-    return log.topic_id.is_zero() ? log.known_topic_id : log.topic_id;
-  }
-  /// The id of the topic that a commit of this offset is meant for. Zero means any topic with this name. Until a fetch
-  /// has returned the id, a commit of the current position uses `known_topic_id`.
-  [[nodiscard]] const uuid& topic_id_for(std::int64_t offset) const noexcept {
-    return log.topic_id.is_zero() && offset == at.offset ? log.known_topic_id : log.topic_id;
-  }
-};
-
 /// The partitions that a consumer reads: whether the group or the application has assigned them, how far polls have
 /// read them, how far the application has processed them, and which offsets are committed. Guarded by the lock of its
-/// consumer_reader, except for choices().
+/// consumer_reader, except for change_count().
 class partition_table {
  public:
   /// What has happened to a partition since a poll last returned records from it. `paused`: its records are not wanted
@@ -169,7 +40,7 @@ class partition_table {
 
   explicit partition_table(const consumer_config& config) : config_(config) {}
 
-  // --- choosing partitions
+  // --- choosing partitions (partition_table.cpp)
 
   /// Starts a manual assignment. Returns false while topics are subscribed to. Removes all partitions except those in
   /// `kept`, which keep their positions.
@@ -195,12 +66,12 @@ class partition_table {
   /// Call it before a manual assignment. After an unsubscribe, this object may still hold partitions of the group whose
   /// revocation no poll has handled yet. Returns those partitions, and remembers them so that later polls report them
   /// as revoked or lost.
-  [[nodiscard]] partitions part_from_group();
-  /// Marks the partitions in `going` as being revoked or lost, and returns those that the rebalance listener must be
-  /// told of. Removes a partition from `going` if it is assigned manually by now, is not assigned at all, or was
+  [[nodiscard]] partitions detach_from_group();
+  /// Marks the partitions in `revoked` as being revoked or lost, and returns those that the rebalance listener must be
+  /// told of. Removes a partition from `revoked` if it is assigned manually by now, is not assigned at all, or was
   /// already marked.
-  [[nodiscard]] partitions take_going(partitions& going);
-  /// For a consumer that is closing: returns all partitions, including those that part_from_group() has remembered.
+  [[nodiscard]] partitions begin_revocation(partitions& revoked);
+  /// For a consumer that is closing: returns all partitions, including those that detach_from_group() has remembered.
   [[nodiscard]] partitions give_up_all();
   void remove(const partitions& which);
   void mark_lost(const partitions& which);
@@ -215,22 +86,30 @@ class partition_table {
   [[nodiscard]] assigned_partition* find(const topic_partition& where) {
     const auto found = states_.find(where);
     if (found == states_.end()) return nullptr;
-    if (std::exchange(found->second.is_settled, false)) unsettled_.push_back(found);
+    // The caller may change the partition.
+    if (!found->second.is_dirty) dirty_.push_back(found);
+    found->second.is_dirty = true;
     return &found->second;
   }
   [[nodiscard]] const assigned_partition* find(const topic_partition& where) const {
     const auto found = states_.find(where);
-    return found == states_.end() ? nullptr : &found->second;
+    if (found == states_.end()) return nullptr;
+    return &found->second;
   }
   /// The partition that a fetch result belongs to. Null if the partition is not assigned, or the result has an outdated
   /// version.
   [[nodiscard]] assigned_partition* current(const fetched& set) {
     assigned_partition* const one = find(set.partition);
-    return one && one->version == set.version ? one : nullptr;
+    if (!one) return nullptr;
+    if (one->version != set.version) return nullptr;
+    return one;
   }
   [[nodiscard]] partitions all() const;
   [[nodiscard]] std::size_t size() const noexcept { return states_.size(); }
-  [[nodiscard]] auto begin() noexcept { return unsettle_all(), states_.begin(); }
+  [[nodiscard]] auto begin() noexcept {
+    mark_all_dirty();
+    return states_.begin();
+  }
   [[nodiscard]] auto end() noexcept { return states_.end(); }
   [[nodiscard]] auto begin() const noexcept { return states_.begin(); }
   [[nodiscard]] auto end() const noexcept { return states_.end(); }
@@ -238,19 +117,21 @@ class partition_table {
   /// Whether polls return records of this partition. When a topic is no longer subscribed to, its partitions stay
   /// assigned until the group revokes them, but the user gets no more of their records.
   [[nodiscard]] bool is_wanted(const assigned_partition& one) const {
-    return !one.suspended && one.log.ranges_removal != log_state::removal::requested && is_chosen(one);
+    if (one.suspended) return false;
+    if (one.log.ranges_removal == log_state::removal::requested) return false;
+    return is_selected(one);
   }
   [[nodiscard]] partition_change change_since_poll(const topic_partition& where) const;
   /// A counter that changes in seek(), set_paused(), begin_assignment(), subscribe(), unsubscribe() and mark_lost(),
   /// after which records that were already polled may no longer be wanted. Callable from any thread.
-  [[nodiscard]] std::uint64_t choices() const noexcept { return choices_.load(std::memory_order_relaxed); }
+  [[nodiscard]] std::uint64_t change_count() const noexcept { return change_count_.load(std::memory_order_relaxed); }
   void set_paused(const partitions& which, bool paused);
   /// Suspends or resumes partitions for a loop that has no room for more of their records; polls skip a suspended
   /// partition. Returns the partitions whose fetching must stop or resume, which excludes those that the application
   /// has paused.
   [[nodiscard]] partitions set_suspended(const partitions& which, bool suspended);
 
-  // --- positions
+  // --- positions (partition_table_positions.cpp)
 
   /// Sets a new position. An offset refers to the topic id that the application knows. `rest` lists the records after
   /// the position that are already processed, and that loops must skip; if it is null, nothing is skipped. Returns null
@@ -260,14 +141,12 @@ class partition_table {
   /// new version.
   std::uint64_t renew(assigned_partition& one) noexcept {
     if (one.log.filter) one.log.filter->fetch_again();
-    return one.version = next_version_++;
+    one.version = next_version_++;
+    return one.version;
   }
   /// Calls renew(), and returns from where to fetch again: the current position if it is known, otherwise the requested
   /// one.
-  [[nodiscard]] fetch_start fetch_again(const topic_partition& where, assigned_partition& one) {
-    const position from = one.at.offset ? position::at(*one.at.offset, one.at.leader_epoch) : one.at.wanted;
-    return {.partition = where, .from = from, .version = renew(one), .topic_id = one.log.topic_id};
-  }
+  [[nodiscard]] fetch_start fetch_again(const topic_partition& where, assigned_partition& one);
   /// Resets the partition's log and position, because the fetch result `why` reports that its topic was recreated.
   void restart(const topic_partition& where, assigned_partition& one, const fetched& why);
   /// Call it when a poll has read from this fetch result, even if that gave only an error or nothing. After a failover
@@ -275,18 +154,20 @@ class partition_table {
   void on_returned(assigned_partition& one, const fetched& result, bool has_records);
   /// Whether a poll has reported that the topic was recreated with this id.
   [[nodiscard]] bool has_reported(const std::string& topic, const uuid& id) const {
-    return recreated_.contains(topic) && recreated_.at(topic) == id;
+    const auto found = recreated_.find(topic);
+    return found != recreated_.end() && found->second == id;
   }
   /// Like has_reported(), but the poll must have reported the recreation for this particular partition.
   [[nodiscard]] bool has_restarted(const topic_partition& where, const uuid& id) const {
-    return restarted_.contains(where) && restarted_.at(where) == id;
+    const auto found = restarted_.find(where);
+    return found != restarted_.end() && found->second == id;
   }
   /// Moves the position to `to`, after a poll has read all or part of the fetch result.
-  void move_through(assigned_partition& one, const fetched& result, progress_mark to);
+  void advance_position(assigned_partition& one, const fetched& result, progress_mark to);
   /// Takes the high watermark and the last stable offset from a fetch result, and the position if none is known yet. If
   /// the skip_filter cannot tell which records to skip until the leader has confirmed a leader epoch, returns from
   /// where to fetch again; the caller must then drop the result.
-  [[nodiscard]] std::optional<fetch_start> learn(assigned_partition& one, const fetched& from);
+  [[nodiscard]] std::optional<fetch_start> on_fetched(assigned_partition& one, const fetched& from);
   [[nodiscard]] std::optional<std::int64_t> lag_of(const assigned_partition& one) const {
     return lag_at(one, one.at.offset);
   }
@@ -294,7 +175,7 @@ class partition_table {
                                                    std::optional<std::int64_t> offset) const;
   /// Moves the position past a fetch result without records. Returns true if a poll must now call on_partition_end or
   /// on_position_moved.
-  bool pass(assigned_partition& one, const fetched& empty);
+  bool skip_empty_result(assigned_partition& one, const fetched& empty);
   /// Whether on_position_moved or on_partition_end may have to be called.
   [[nodiscard]] bool has_notices() const noexcept { return has_new_end_ || has_moves(); }
   /// Returns the partitions for which on_partition_end must be called now, with their end offsets. A partition
@@ -320,28 +201,32 @@ class partition_table {
   void report_failover() { failover_.report(states_); }
   /// Replaces the position after a failover, because the new cluster may have different offsets. Returns where to fetch
   /// from, or nothing if the group takes the partition away or there was no position yet.
-  [[nodiscard]] std::optional<fetch_start> carry_over(const topic_partition& where, assigned_partition& one,
-                                                      bool is_of_group);
+  [[nodiscard]] std::optional<fetch_start> restart_after_failover(const topic_partition& where, assigned_partition& one,
+                                                                  bool is_of_group);
   /// Returns false if the seek must be ignored, because its offset is taken to refer to the log from before a failover
   /// or a recreation of the topic (`former_log`). After a failover, the application is instead told of a position_move
   /// from that offset, unless a move of the partition already waits to be reported.
-  [[nodiscard]] bool admits_seek(const topic_partition& where, assigned_partition& one, position to);
+  [[nodiscard]] bool accept_seek(const topic_partition& where, assigned_partition& one, position to);
   /// Remembers the committed offsets that the application has looked up. A partition that later starts at its looked-up
   /// offset gets assigned_partition::uses_group, so that it restarts at the group's offset after a failover.
   void on_looked_up(const positions& found);
 
-  // --- records that the group has handled beyond its committed offset
+  // --- records that the group has processed beyond its committed offset (partition_table_ranges.cpp)
 
-  /// Whether a poll may return records of this partition now. `skips` says that the poll leaves out already processed
-  /// records with skip_handled(). Returns false if the commit metadata lists processed records that would be returned
+  /// Call it before a poll reads from the partition. `skips` says that the poll leaves out already processed
+  /// records with skip_processed(). Returns false if the commit metadata lists processed records that would be returned
   /// again. `removals` then gets a commit without that list, and polls skip the partition until end_removal().
-  [[nodiscard]] bool admits(const topic_partition& where, assigned_partition& one, bool skips, positions& removals);
-  /// Call it when the commit that admits() has added to `removals` has succeeded or failed. Polls may then read the
-  /// partition again.
+  [[nodiscard]] bool prepare_read(const topic_partition& where, assigned_partition& one, bool skips,
+                                  positions& removals);
+  /// Call it when the commit that prepare_read() has added to `removals` has succeeded or failed. Polls may then read
+  /// the partition again.
   void end_removal(const topic_partition& where);
   /// Removes the records that the group has already processed from `chunks`, starting at index `first`. Those chunks
   /// must have been read from `set`. Returns the number of removed records.
-  std::size_t skip_handled(const fetched& set, std::vector<record_chunk>& chunks, std::size_t first);
+  std::size_t skip_processed(const fetched& set, std::vector<record_chunk>& chunks, std::size_t first);
+
+  // --- commits in progress (partition_table_commits.cpp)
+
   /// Records that these offsets are being committed. Returns the previous values of log_state::ranges_commit, for
   /// on_commit_cancelled().
   positions on_commit_requested(const positions& what);
@@ -350,7 +235,7 @@ class partition_table {
   /// which says nothing about the application's progress.
   bool on_committed(const positions& what, operation_id commit = 0);
 
-  // --- which offsets the group already has (acknowledged_commits.cpp)
+  // --- which offsets the group already has (partition_table_acknowledged.cpp)
 
   /// Call it for each commit, in the order in which the core gets them.
   void on_commit_posted(operation_id commit, const positions& what);
@@ -359,7 +244,8 @@ class partition_table {
   /// coordinator can reject the member. The cost depends on the partitions that have changed.
   [[nodiscard]] positions unacknowledged_offsets(steady_time now);
 
-  // --- the application's progress, which all commits without explicit offsets read (partition_progress.cpp)
+  // --- the application's progress, which all commits without explicit offsets read (partition_table_progress.cpp,
+  // and partition_table_polls.cpp for polls that are not iterated to their end)
 
   /// Call it when a poll has taken the records from `first` on from the fetched_queue, before the position moves past
   /// them.
@@ -399,12 +285,15 @@ class partition_table {
   }
   /// The offset of the first record that has not reached `stage`. Empty while the position is being looked up.
   [[nodiscard]] std::optional<progress_mark> progress_of(const assigned_partition& one, progress_stage stage) const;
+
+  // --- the offsets to commit (partition_table_commits.cpp)
+
   /// Returns progress_of() for these partitions, in the form that a commit needs. Leaves out those that are not
   /// assigned, have no known position or count as deleted.
   [[nodiscard]] positions offsets_of(const partitions& which, progress_stage stage) const;
-  /// The offsets for an automatic commit. `only_stored` limits them to partitions for which the group already has a
+  /// The offsets for an automatic commit. `only_committed` limits them to partitions for which the group already has a
   /// committed offset.
-  [[nodiscard]] positions processed(const partitions& which, bool only_stored = false) const;
+  [[nodiscard]] positions processed(const partitions& which, bool only_committed = false) const;
   /// The partitions that have a position_state::group_offset, which expires unless it is committed again.
   [[nodiscard]] std::set<topic_partition> awaiting_renewal() const;
   /// `found` holds the committed offsets that a lookup of `which` has returned. Returns those that must be committed
@@ -413,17 +302,20 @@ class partition_table {
   [[nodiscard]] positions confirm_renewals(const std::set<topic_partition>& which, const positions& found);
   /// Returns the offsets to commit for the partitions in which a loop has processed records, or a seek has changed the
   /// position, since the last call. A partition whose position is not known yet is left for a later call. With
-  /// `waits_for_choices`, so is a partition for which is_being_chosen() is true.
-  [[nodiscard]] positions take_uncommitted(bool waits_for_choices = false);
+  /// `skips_provisional`, so is a partition for which is_provisional() is true.
+  [[nodiscard]] positions take_uncommitted(bool skips_provisional = false);
   [[nodiscard]] bool has_uncommitted() const noexcept { return !uncommitted_.empty(); }
   /// Call it when the application polls, or its rebalance listener has returned. Until then, the application may still
   /// choose another position for a partition that was just assigned, moved by a seek or committed.
-  void end_turn() noexcept { ++turn_; }
-  void note_choice(assigned_partition& one) const noexcept { one.chosen_in = turn_; }
-  [[nodiscard]] bool is_being_chosen(const assigned_partition& one) const noexcept { return one.chosen_in == turn_; }
+  void confirm_positions() noexcept { ++confirmation_round_; }
+  /// Makes is_provisional() true until the next confirm_positions().
+  void mark_provisional(assigned_partition& one) const noexcept { one.provisional_in = confirmation_round_; }
+  [[nodiscard]] bool is_provisional(const assigned_partition& one) const noexcept {
+    return one.provisional_in == confirmation_round_;
+  }
   /// Returns the start positions that must be committed now; see want_first_position(). A position is returned as soon
-  /// as it is known to be valid, and the application has had the chance to choose another one (see end_turn). Each is
-  /// returned once, except that a partition that was added to its topic may first be returned with offset 0.
+  /// as it is known to be valid, and the application has had the chance to choose another one (see confirm_positions).
+  /// Each is returned once, except that a partition that was added to its topic may first be returned with offset 0.
   [[nodiscard]] positions take_first_positions(bool commits_automatically);
   void want_first_position(const topic_partition& where,
                            log_state::first_commit when = log_state::first_commit::always);
@@ -444,50 +336,99 @@ class partition_table {
 
  private:
   enum class chooser : std::uint8_t { nobody, application, group };
+  /// `deleted`: the coordinator has also rejected a commit for its topic as unknown.
+  enum class absence : std::uint8_t { not_in_metadata, deleted };
 
+  // --- partition_table.cpp
+
+  /// Adds a partition, or resets it.
   [[nodiscard]] assigned_partition& start(const topic_partition& where);
+  /// Where a partition of assign_topics() starts. `is_new`: it was added to its topic after that call.
+  [[nodiscard]] position start_of_found(bool is_new) const;
+  /// Whether the partition is neither paused nor of a topic that is no longer subscribed to.
+  [[nodiscard]] bool is_selected(const assigned_partition& one) const {
+    if (one.paused) return false;
+    return !subscribed_ || subscribed_->contains(*one.topic);
+  }
+  /// Call it when partitions are added or removed, or any of them may change without find().
+  void mark_all_dirty() noexcept { are_all_dirty_ = true; }
+
+  // --- partition_table_positions.cpp
+
   [[nodiscard]] bool is_group_offset(const topic_partition& where, position from) const;
+  /// The part of on_fetched() for a result without an error.
+  void confirm_position(assigned_partition& one, const fetched& from);
+  /// Whether the position that this result shows comes from auto.offset.reset, and a restart would skip records unless
+  /// it is committed.
+  [[nodiscard]] bool needs_first_commit(const assigned_partition& one, const fetched& from) const;
   void add_move(position_move made);
   /// Completes `unfinished_move` with the new position `to`, and queues the report of the move if one is needed.
   void finish_move(assigned_partition& one, std::int64_t to);
-  [[nodiscard]] bool has_unreceived(const assigned_partition& one) const noexcept {
-    return one.at.progress.unreceived.round == received_round_;
+  /// The offset up to which this consumer can read.
+  [[nodiscard]] const std::optional<std::int64_t>& readable_end(const assigned_partition& one) const noexcept {
+    return config_.read_committed ? one.log.stable_end : one.log.end_offset;
   }
-  /// Adds the last poll to `open_polls_`, with the records that no iteration has passed so far.
-  void keep_last_poll_open();
-  /// Updates partition_progress::unpassed. Returns whether the poll stays open.
-  [[nodiscard]] bool follow(open_poll& poll, next_step next);
-  /// progress_of(), if iterations left nothing out.
-  [[nodiscard]] std::optional<progress_mark> progress_by_polls(const assigned_partition& one,
-                                                               progress_stage stage) const;
-  /// Remembers an explicit commit of records that still count as unprocessed, so that an automatic commit does not move
-  /// the offset back before them.
-  void keep_committed(assigned_partition& one, const group::stored_offset& offset) const;
-  /// on_commit_requested() and ownership_ids_of(), for one offset.
-  void note_commit(assigned_partition& one, const group::stored_offset& offset) const;
-  void name_log(const assigned_partition& one, group::stored_offset& offset) const;
-  /// Call it when partitions are added or removed, or any of them may change without find().
-  void unsettle_all() noexcept { are_all_unsettled_ = true; }
-  [[nodiscard]] group::stored_offset offset_at(const topic_partition& where, const assigned_partition& one,
-                                               progress_mark end) const;
-  /// Adds the partition's offset for a commit to `out`, unless the partition counts as deleted. Returns false, and adds
-  /// nothing, if the position is not known.
-  bool add_offset(const topic_partition& where, const assigned_partition& one, progress_stage stage,
-                  positions& out) const;
   [[nodiscard]] bool is_at_new_end(const assigned_partition& one) const {
     // Not `lag_of(one) == 0`: for that expression, g++ compares the uninitialized value of an empty optional before
     // testing whether it is empty, which Valgrind reports.
-    const auto& end = config_.read_committed ? one.log.stable_end : one.log.end_offset;
-    return one.at.offset.value_or(-1) >= end.value_or(INT64_MAX) && one.at.reported_end != *one.at.offset;
+    if (one.at.offset.value_or(-1) < readable_end(one).value_or(INT64_MAX)) return false;
+    return one.at.reported_end != *one.at.offset;
   }
   /// Remembers the partition for on_partition_end if it has reached a new end. Call it after each change of the
   /// position or of the end offset, unless one of the two is still unknown.
   void note_if_at_end(const topic_partition& where, const assigned_partition& one) {
     if (config_.on_partition_end && is_at_new_end(one)) unreported_ends_.insert(where);
   }
-  [[nodiscard]] bool is_chosen(const assigned_partition& one) const {
-    return !one.paused && (!subscribed_ || subscribed_->contains(*one.topic));
+
+  // --- partition_table_ranges.cpp
+
+  /// Call it when reading starts at `committed`. If the commit's metadata lists records that run_parallel has
+  /// processed, sets up the filter that skips them.
+  static void inherit_ranges(assigned_partition& one, const group::stored_offset& committed);
+  /// Makes the filter skip `rest` after reading has gone back to `offset`.
+  static void resume_filter(assigned_partition& one, const processed_ranges& rest, std::int64_t offset);
+  /// Stops skipping records that the group has already processed, and notes that their list must be removed from the
+  /// commit metadata.
+  static void drop_filter(assigned_partition& one);
+  /// The part of on_fetched() for a partition with a filter.
+  [[nodiscard]] std::optional<fetch_start> check_filter(assigned_partition& one, const fetched& from);
+
+  // --- partition_table_progress.cpp and partition_table_polls.cpp
+
+  [[nodiscard]] bool has_unreceived(const assigned_partition& one) const noexcept {
+    return one.at.progress.unreceived.round == received_round_;
   }
+  /// progress_of(), if iterations left nothing out.
+  [[nodiscard]] std::optional<progress_mark> progress_by_polls(const assigned_partition& one,
+                                                               progress_stage stage) const;
+  /// Remembers an explicit commit of records that still count as unprocessed, so that an automatic commit does not move
+  /// the offset back before them.
+  void keep_committed(assigned_partition& one, const group::stored_offset& offset) const;
+  [[nodiscard]] bool is_last_poll_unfinished() const noexcept;
+  /// Adds the last poll to `open_polls_`, with the records that no iteration has passed so far.
+  void keep_last_poll_open();
+  /// Updates partition_progress::open_polls from the poll's iteration. Returns whether the poll stays open.
+  [[nodiscard]] bool update_open_poll(open_poll& poll, next_step next);
+  /// Makes the next poll go back to `first`, unless it already goes back further.
+  void mark_unreceived_from(assigned_partition& one, progress_mark first);
+
+  // --- partition_table_commits.cpp and partition_table_acknowledged.cpp
+
+  /// on_commit_requested() and ownership_ids_of(), for one offset.
+  void note_commit(assigned_partition& one, const group::stored_offset& offset) const;
+  void set_log_id(const assigned_partition& one, group::stored_offset& offset) const;
+  [[nodiscard]] group::stored_offset offset_at(const topic_partition& where, const assigned_partition& one,
+                                               progress_mark end) const;
+  /// Adds the partition's offset for a commit to `out`, unless the partition counts as deleted. Returns false, and adds
+  /// nothing, if the position is not known.
+  bool add_offset(const topic_partition& where, const assigned_partition& one, progress_stage stage,
+                  positions& out) const;
+  [[nodiscard]] bool counts_as_deleted(const topic_partition& where) const;
+  [[nodiscard]] bool may_commit_automatically(const assigned_partition& one) const;
+  /// Whether the coordinator has acknowledged the offset that commit() would send now.
+  [[nodiscard]] bool is_acknowledged(const topic_partition& where, const assigned_partition& one) const;
+  void expire_acknowledgements(steady_time now);
+  void rebuild_dirty_list();
 
   const consumer_config& config_;
   std::map<topic_partition, assigned_partition> states_;
@@ -498,23 +439,23 @@ class partition_table {
   open_poll last_poll_;
   std::list<open_poll> open_polls_;
   std::set<topic_partition> uncommitted_;
-  std::uint64_t turn_ = 1;
+  std::uint64_t confirmation_round_ = 1;
   bool may_have_first_positions_ = false;
-  /// The partitions that the metadata lacks, and whether they count as deleted.
-  std::map<topic_partition, bool> missing_;
+  /// The partitions that the metadata lacks.
+  std::map<topic_partition, absence> missing_;
   std::uint64_t next_version_ = 1;
-  std::atomic<std::uint64_t> choices_{0};
+  std::atomic<std::uint64_t> change_count_{0};
   chooser chosen_by_ = chooser::nobody;
   /// Partitions of the group that are no longer read, because others were assigned manually, but must still be reported
   /// as revoked or lost.
-  std::set<topic_partition> parting_;
+  std::set<topic_partition> unreported_revocations_;
   /// The names of the topics that were last subscribed to: an empty set after unsubscribe(), and unset for a pattern or
   /// a manual assignment.
   std::optional<std::set<std::string>> subscribed_;
-  /// For the last assign_topics(): its id (0 if there is no such assignment), the value of `turn_` at that call, and
-  /// the start position.
+  /// For the last assign_topics(): its id (0 if there is no such assignment), the value of `confirmation_round_` at
+  /// that call, and the start position.
   std::uint64_t whole_topics_ = 0;
-  std::uint64_t whole_chosen_in_ = 0;
+  std::uint64_t whole_provisional_in_ = 0;
   position whole_from_ = position::stored();
   /// Partitions of the topics of assign_topics() that were paused before they appeared in the metadata.
   std::set<topic_partition> paused_early_;
@@ -531,9 +472,9 @@ class partition_table {
   std::map<std::string, uuid> recreated_;
   std::map<topic_partition, uuid> restarted_;
   std::map<topic_partition, std::int64_t> looked_up_;
-  /// The partitions without assigned_partition::is_settled, unless `are_all_unsettled_`. It has room for all.
-  std::vector<decltype(states_)::iterator> unsettled_;
-  bool are_all_unsettled_ = true;
+  /// The partitions with assigned_partition::is_dirty, unless `are_all_dirty_`. It has room for all.
+  std::vector<decltype(states_)::iterator> dirty_;
+  bool are_all_dirty_ = true;
   /// When the acknowledged offsets cease to count. Unset until unacknowledged_offsets() is first called.
   std::optional<steady_time> acknowledged_until_;
 };

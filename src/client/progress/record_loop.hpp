@@ -9,6 +9,7 @@
 #include <kafka/types.hpp>
 
 #include "base/time.hpp"
+#include "client/progress/revocation_rule.hpp"
 
 namespace kafka::client {
 
@@ -27,13 +28,14 @@ class record_loop {
   /// not reported yet. Reporting only on request saves taking a lock for each record. Called from any thread. Reporting
   /// too little is safe: records may be repeated, but are not lost.
   virtual void report_progress() = 0;
-  /// Called before give_up(), with the same arguments. Returns false while the loop waits for handlers or dead
-  /// letters of these partitions. Meanwhile, this change and all later ones stay queued, and each poll asks again.
-  [[nodiscard]] virtual bool may_give_up(const std::vector<topic_partition>& partitions, bool may_store) = 0;
-  /// Called when these partitions are being revoked or are lost. The loop reports their progress for the last time, and
-  /// starts no more of their records. `may_store` is false if they are lost, so that no commit is possible. Called on
-  /// the polling thread, before the rebalance listener.
-  virtual void give_up(const std::vector<topic_partition>& partitions, bool may_store) = 0;
+  /// These partitions are being revoked or, unless `may_commit`, are lost. The loop starts no more of their records,
+  /// and returns the result of next_revocation_step(). Until that is `give_up`, this change of the assignment and all
+  /// later ones stay queued, and each poll calls this again.
+  [[nodiscard]] virtual revocation_step prepare_revocation(const std::vector<topic_partition>& partitions,
+                                                           bool may_commit) = 0;
+  /// The loop reports the progress of these partitions for the last time, and forgets them. Called on the polling
+  /// thread, before the rebalance listener. A consumer that closes calls it without prepare_revocation().
+  virtual void give_up(const std::vector<topic_partition>& partitions, bool may_commit) = 0;
   /// The partitions whose records wait for a handler that has been running for at least `slow_handler`. Callable from
   /// any thread.
   [[nodiscard]] virtual std::vector<stall> slow_handlers(steady_time now) = 0;

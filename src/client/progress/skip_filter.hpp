@@ -36,7 +36,7 @@ class skip_filter {
     rejected,     ///< The ranges do not apply to this log, and the filter must not be used any more.
     needs_probe,  ///< Only the leader can confirm the epoch. Drop the batches, and fetch again with probe().
   };
-  /// Call this with each fetch result of the partition, in order, before its records are passed to skips().
+  /// Call this with each fetch result of the partition, in order, before its records are passed to try_skip().
   [[nodiscard]] verdict check(const fetched& set, std::string_view group);
   [[nodiscard]] epoch_probe probe() const noexcept { return {handled_.leader_epoch, end()}; }
   /// Call this when records that check() has already accepted will be fetched again. The log may have changed by then,
@@ -48,8 +48,9 @@ class skip_filter {
 
   /// Whether any record from this offset on may be skipped.
   [[nodiscard]] bool reaches(std::int64_t offset) const noexcept { return offset < end(); }
-  /// Call this for every record as long as reaches() is true, in order.
-  [[nodiscard]] bool skips(std::int64_t offset, std::int32_t leader_epoch, bytes_view key);
+  /// Returns whether to skip the record, and remembers that. Call it for every record as long as reaches() is true, in
+  /// order.
+  [[nodiscard]] bool try_skip(std::int64_t offset, std::int32_t leader_epoch, bytes_view key);
 
   /// The ranges that may be committed, so that the partition's next owner skips them as well.
   [[nodiscard]] const processed_ranges& handled() const noexcept { return handled_; }
@@ -59,6 +60,12 @@ class skip_filter {
  private:
   [[nodiscard]] bool parse(const progress_place& where);
   [[nodiscard]] std::int64_t end() const noexcept;
+  /// The part of check() that finds out whether these batches come from the log in which the ranges were processed.
+  [[nodiscard]] verdict check_epochs(const fetched& set);
+  /// Whether `handled_` equals these ranges, and is valid at this offset.
+  [[nodiscard]] bool already_describes(const processed_ranges& handled, std::int64_t offset) const;
+  /// Adds a record of `unchecked_` to `handled_`.
+  void add_checked(std::int64_t offset);
 
   /// The metadata that was committed with the offset `begin_`. It can be parsed only when the topic id is known.
   std::string metadata_;
@@ -71,7 +78,7 @@ class skip_filter {
   /// The ranges of commit metadata in format version 1. A record in them is skipped only if no earlier record with its
   /// key was delivered, and is then added to `handled_`.
   processed_ranges unchecked_;
-  /// The offset after the last record that skips() has checked against `unchecked_`, and whether that record was
+  /// The offset after the last record that try_skip() has checked against `unchecked_`, and whether that record was
   /// skipped.
   std::int64_t checked_end_ = 0;
   bool skipped_last_ = false;

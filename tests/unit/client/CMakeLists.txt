@@ -25,6 +25,9 @@ kafka_add_test(unit_client
     loops/parallel/claimed_records_test.cpp
     progress/failure_rules_test.cpp
     progress/key_schedule_test.cpp
+    progress/revocation_rule_test.cpp
+    progress/shutdown_rule_test.cpp
+    loops/failed_record_test.cpp
     consume/offset_lookups_test.cpp
     progress/processed_ranges_test.cpp
     progress/skip_filter_test.cpp

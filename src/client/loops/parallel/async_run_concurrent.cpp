@@ -31,9 +31,9 @@ class concurrent_run final : public run_operation, private client::parallel_loop
       : run_operation(std::move(given)),
         parallel_loop(*run_operation::engine_, options_, run_operation::control_,
                       records_max_of(options_.concurrency, run_operation::engine_->config()), 2 * options_.concurrency),
-        turn_(std::clamp(engine_.config().max_poll_interval / 10, std::chrono::milliseconds(2),
-                         std::chrono::milliseconds(100))) {
-    idle_.emplace_back().place = &idle_;
+        time_slice_(std::clamp(engine_.config().max_poll_interval / 10, std::chrono::milliseconds(2),
+                               std::chrono::milliseconds(100))) {
+    add_idle_runner();
   }
   concurrent_run(const concurrent_run&) = delete;
   concurrent_run& operator=(const concurrent_run&) = delete;
@@ -45,41 +45,40 @@ class concurrent_run final : public run_operation, private client::parallel_loop
     }
   }
 
-  [[nodiscard]] bool is_inside() const override { return strand_.running_in_this_thread() && scope_; }
+  [[nodiscard]] bool is_inside() const override { return strand_.running_in_this_thread() && is_attached(); }
   [[nodiscard]] error seek(const topic_partition& partition, position to) override {
-    const runner* const own = caller();
-    return own ? seek_in_handler(&own->record, partition, to) : engine_.seek(partition, to);
+    if (const runner* const own = calling_runner()) return seek_in_handler(&own->record, partition, to);
+    return engine_.seek(partition, to);
   }
   void close(std::function<void()> then) override {
-    if (runner* const own = caller()) own->is_closing = true;
-    is_cut_short_ = true;
-    interrupt(closed(), false, [this, then = std::move(then)] {
+    if (runner* const own = calling_runner()) own->has_called_close = true;
+    interrupt(closed(), client::shutdown_mode::immediate, [this, then = std::move(then)] {
+      detach();
       then();
-      cancel(true);
+      // A cancellation would abort the async_close that such a handler awaits.
+      cancel_if([](const runner& one) { return !one.has_called_close; });
     });
   }
 
  private:
   using parallel_loop::control_;
   using parallel_loop::engine_;
-  using ticket_type = client::key_schedule::ticket;
-  static constexpr ticket_type none = client::key_schedule::none;
+  static constexpr ticket none = client::key_schedule::none;
 
-  /// A coroutine that calls the handler for one record after the other, as long as records are ready.
+  /// A coroutine that calls the handler for one record after the other, as long as records are ready. Its state is the
+  /// list that it is in: `idle_`, one of `running_`, or `between_records_`.
   struct runner {
-    /// The list that it is in.
-    std::list<runner>* place = nullptr;
-    ticket_type ticket = none;
+    std::list<runner>* list = nullptr;
+    client::key_schedule::ticket ticket = none;
     record_view record;
     const std::stop_token* stop = nullptr;
     /// Set if the handler has ended without finishing the record.
-    std::optional<client::setback> failure;
+    std::optional<client::unfinished_outcome> outcome;
     steady_time begun_at;
     std::optional<client::tagged_strand<>> executor;
     boost::asio::cancellation_signal cancel;
     bool is_cancelled = false;
-    /// Its handler has called async_close, which a cancellation would abort.
-    bool is_closing = false;
+    bool has_called_close = false;
   };
   using runner_ref = std::list<runner>::iterator;
 
@@ -95,7 +94,7 @@ class concurrent_run final : public run_operation, private client::parallel_loop
   void on_failure(const std::exception_ptr& thrown, const record_view* record) override { end_with(thrown, record); }
   [[nodiscard]] bool is_polling_thread() const override { return strand_.running_in_this_thread(); }
   [[nodiscard]] std::size_t busy_handlers() const override {
-    return std::min(handlers_max_, active_ + schedule_.ready());
+    return std::min(handlers_max_, coroutines_ + schedule_.ready());
   }
   [[nodiscard]] bool is_handling(const std::vector<topic_partition>& partitions) const override {
     return std::ranges::any_of(partitions, [this](const topic_partition& where) {
@@ -107,129 +106,170 @@ class concurrent_run final : public run_operation, private client::parallel_loop
     std::vector<stall> out;
     const std::lock_guard lock(mutex_);
     for (const auto& [where, runners] : running_) {
-      if (runners.empty() || now - runners.front().begun_at < slow_handler) continue;
-      out.push_back(stall_of(where, runners.front().record.offset(), now - runners.front().begun_at));
+      if (runners.empty()) continue;
+      const runner& oldest = runners.front();
+      const steady_time::duration lasts = now - oldest.begun_at;
+      if (lasts >= slow_handler) out.push_back(stall_of(where, oldest.record.offset(), lasts));
     }
     return out;
   }
 
-  void give_up(const std::vector<topic_partition>& partitions, bool may_store) override {
-    parallel_loop::give_up(partitions, may_store);
+  void give_up(const std::vector<topic_partition>& partitions, bool may_commit) override {
+    parallel_loop::give_up(partitions, may_commit);
     const std::lock_guard lock(mutex_);
     std::erase_if(running_, [](const auto& one) { return one.second.empty(); });
   }
 
   // --- the loop
 
-  void advance() override {
-    if (is_over_) return;
-    turn_ends_at_ = client::after(turn_);
-    const polled result = work();
-    if (engine_.is_abandoned()) {
-      end_with(closed());
-      cancel_handlers();
-    }
-    start_runners();
-    if (!scope_ && active_ == 0) {
-      // If interrupt() has been called, its posted function sets the result, so the loop must not report success first.
-      if (!is_interrupted_) end_with({});
-      if (is_ending_) {
-        idle_.clear();  // their executors keep the context running
-        return complete();
-      }
-    }
-    if (!scope_) return;
-    if (!goes_on() || result == polled::full) return advance_by(look_by(turn_ / 2));
-    if (result != polled::nothing) return wake_once();
-    wait_for_records(look_by(active_ > 0 || is_busy() ? turn_ / 2 : std::chrono::milliseconds::max()));
+  [[nodiscard]] bool is_attached() const noexcept { return scope_.has_value(); }
+  [[nodiscard]] client::shutdown_mode shutdown_mode() const noexcept {
+    if (engine_.is_abandoned()) return client::shutdown_mode::immediate;
+    return requested_mode();
   }
 
-  /// Polls, or else serves the group while the loop ends. An exception ends the loop.
-  [[nodiscard]] polled work() try {
-    if (!std::exchange(has_begun_, true) && !is_ending_) {
-      scope_.emplace(engine_, static_cast<record_loop&>(*this), style::parallel, control_.signals());
-      engine_.set_load(0);
-      begin();
-    }
-    if (!scope_) return polled::nothing;
-    if (goes_on()) {
-      (void)engine_.take_wakeup();  // discard a wakeup(), which ends polls but not loops
-      polled result = step();
-      while (result == polled::records && client::after({}) < turn_ends_at_) result = step();
-      return result;
-    }
-    wind_down(!is_cut_short()) ? detach() : heed_deadline();
-    return polled::again;
+  void advance() override {
+    if (is_completed()) return;
+    slice_ends_at_ = client::after(time_slice_);
+    const poll_result result = poll_or_shut_down();
+    end_if_abandoned();
+    start_runners();
+    if (is_attached()) return schedule_advance(result);
+
+    if (coroutines_ > 0) return;
+    end_successfully();
+    if (!has_result()) return;
+    idle_.clear();  // their executors keep the context running
+    complete();
+  }
+
+  /// An exception ends the loop.
+  [[nodiscard]] poll_result poll_or_shut_down() try {
+    const bool is_first_call = !std::exchange(has_advanced_, true);
+    if (is_first_call && !has_result()) attach();
+    if (!is_attached()) return poll_result::nothing;
+    if (is_running()) return poll_during_slice();
+
+    const client::shutdown_step next = continue_shutdown(shutdown_mode());
+    if (next == client::shutdown_step::finish) detach();
+    if (next == client::shutdown_step::cancel_handlers) on_stop_timeout();
+    return poll_result::again;
   } catch (...) {
     has_failed_ = true;
     end_with(client::error_of_handler(std::current_exception()));
-    return polled::again;
+    return poll_result::again;
   }
 
-  void wake_once() {
-    if (std::exchange(is_woken_, true)) return;
+  [[nodiscard]] poll_result poll_during_slice() {
+    (void)engine_.take_wakeup();  // discard a wakeup(), which ends polls but not loops
+    for (;;) {
+      const poll_result result = step();
+      if (result != poll_result::records) return result;
+      if (client::after({}) >= slice_ends_at_) return result;
+    }
+  }
+
+  void schedule_advance(poll_result last) {
+    const std::chrono::milliseconds soon = time_slice_ / 2;
+    if (!is_running()) return advance_by(next_step_at(soon));
+    switch (last) {
+      case poll_result::records:
+      case poll_result::again:
+        return post_advance();
+      case poll_result::full:
+        return advance_by(next_step_at(soon));
+      case poll_result::nothing:
+        break;
+    }
+    const bool is_busy = coroutines_ > 0 || has_pending_work();
+    wait_for_records(next_step_at(is_busy ? soon : std::chrono::milliseconds::max()));
+  }
+
+  void post_advance() {
+    if (is_advance_posted_) return;
+    is_advance_posted_ = true;
     boost::asio::post(strand_, [this, self = shared_from_this()] {
-      is_woken_ = false;
+      is_advance_posted_ = false;
       advance();
     });
   }
 
-  [[nodiscard]] bool is_cut_short() const noexcept {
-    return is_cut_short_.load(std::memory_order_relaxed) || engine_.is_abandoned();
-  }
-
-  void cancel_handlers() override { cancel(false); }
-  void cancel(bool spares_closing) {
-    // A cancelled handler may end at once, which changes the lists.
-    std::vector<runner*> all;
-    for (auto& [where, runners] : running_) {
-      for (runner& one : runners) {
-        if (!(spares_closing && one.is_closing) && !std::exchange(one.is_cancelled, true)) all.push_back(&one);
-      }
-    }
-    for (runner* const one : all) one->cancel.emit(boost::asio::cancellation_type::terminal);
+  void attach() {
+    scope_.emplace(engine_, static_cast<record_loop&>(*this), style::parallel, control_.signals());
+    engine_.set_load(0);
+    begin();
   }
 
   void detach() override {
-    if (!scope_) return;
-    hand_back_all();
+    if (!is_attached()) return;
+    finish_shutdown();
     scope_.reset();
+  }
+
+  void cancel_handlers() override {
+    cancel_if([](const runner&) { return true; });
+  }
+
+  void cancel_if(bool (*is_chosen)(const runner&)) {
+    // A cancelled handler may end at once, which changes the lists, so they are copied first.
+    std::vector<runner*> chosen;
+    for (auto& [where, runners] : running_) {
+      for (runner& one : runners) {
+        if (one.is_cancelled || !is_chosen(one)) continue;
+        one.is_cancelled = true;
+        chosen.push_back(&one);
+      }
+    }
+    for (runner* const one : chosen) one->cancel.emit(boost::asio::cancellation_type::terminal);
   }
 
   // --- the handlers
 
   /// The runner whose handler is calling, if any.
-  [[nodiscard]] runner* caller() const {
+  [[nodiscard]] runner* calling_runner() const {
     const auto [owner, subject] = client::strand_tag::current();
-    auto* const own = owner == id_ ? static_cast<runner*>(subject) : nullptr;
-    return own && own->ticket != none ? own : nullptr;
+    if (owner != id_) return nullptr;
+    auto* const own = static_cast<runner*>(subject);
+    if (own->ticket == none) return nullptr;
+    return own;
   }
 
-  void move(runner_ref one, std::list<runner>& to) noexcept {
-    to.splice(to.end(), *std::exchange(one->place, &to), one);
+  void add_idle_runner() { idle_.emplace_back().list = &idle_; }
+
+  static void move_to(std::list<runner>& to, runner_ref one) noexcept {
+    to.splice(to.end(), *one->list, one);
+    one->list = &to;
   }
 
   /// A new runner works until its handler suspends, so handlers that never do that need only one.
   void start_runners() {
-    while (active_ < handlers_max_ && schedule_.ready() > 0) {
+    while (coroutines_ < handlers_max_ && schedule_.ready() > 0) {
+      KAFKA_ASSERT(!idle_.empty(), "one runner is kept in reserve");
       const auto one = idle_.begin();
-      ++active_;
-      latest_ = &*one;
+      ++coroutines_;
+      last_started_ = &*one;
       try {
-        if (idle_.size() == 1) idle_.emplace_back().place = &idle_;
-        if (!next_record(one)) return void(--active_);
-        const auto on_end = [this, self = shared_from_this(), one](const std::exception_ptr& thrown) {
-          end_runner(one, thrown);
-        };
-        if (!one->executor) one->executor.emplace(strand_, client::strand_tag{id_, &*one});
-        const boost::asio::any_io_executor own =
-            one->executor->require(boost::asio::execution::outstanding_work.untracked);
-        boost::asio::co_spawn(own, handle_records(one),
-                              boost::asio::bind_cancellation_slot(one->cancel.slot(), on_end));
+        if (idle_.size() == 1) add_idle_runner();
+        const bool has_record = switch_record(one);
+        if (!has_record) {
+          --coroutines_;
+          return;
+        }
+        spawn(one);
       } catch (const std::bad_alloc&) {
-        return end_runner(one, std::current_exception());
+        return on_coroutine_ended(one, std::current_exception());
       }
     }
+  }
+
+  void spawn(runner_ref one) {
+    const auto on_end = [this, self = shared_from_this(), one](const std::exception_ptr& thrown) {
+      on_coroutine_ended(one, thrown);
+    };
+    // The tag lets calling_runner() recognize the handler.
+    if (!one->executor) one->executor.emplace(strand_, client::strand_tag{id_, &*one});
+    const boost::asio::any_io_executor own = one->executor->require(boost::asio::execution::outstanding_work.untracked);
+    boost::asio::co_spawn(own, handle_records(one), boost::asio::bind_cancellation_slot(one->cancel.slot(), on_end));
   }
 
   boost::asio::awaitable<void> handle_records(runner_ref self) {
@@ -239,8 +279,9 @@ class concurrent_run final : public run_operation, private client::parallel_loop
         if (!control_.is_interrupted(*self->stop)) co_await handler_(self->record, *self->stop);
       } catch (...) {
         thrown = std::current_exception();
-        if (!control_.has_policy() && !control_.is_interrupted(*self->stop)) {
-          has_failed_ = true;  // at once, because end_runner() may be posted
+        const bool ends_loop = !control_.has_policy() && !control_.is_interrupted(*self->stop);
+        if (ends_loop) {
+          has_failed_ = true;  // at once, because on_coroutine_ended() may be posted
           throw;
         }
       }
@@ -252,74 +293,97 @@ class concurrent_run final : public run_operation, private client::parallel_loop
       // A handler that catches all exceptions also returns after its cancellation, with its work undone.
       if (self->is_cancelled) throw client::cancelled_by_user();
       if (thrown || control_.is_interrupted(*self->stop))
-        self->failure = judge(self->ticket, self->record, thrown, *self->stop);
+        self->outcome = apply_failure_policy(self->ticket, self->record, thrown, *self->stop);
       // A handler must not inherit what an earlier one has set.
       co_await boost::asio::this_coro::throw_if_cancelled(true);
       co_await boost::asio::this_coro::reset_cancellation_state();
-    } while (next_record(self));
+    } while (switch_record(self));
   }
 
-  /// Finishes the runner's record, if it has one, and gives it the next. False: it gets none.
-  [[nodiscard]] bool next_record(runner_ref self) {
+  /// Ends the runner's record, if it has one, and gives it the next. Returns false if it gets none.
+  [[nodiscard]] bool switch_record(runner_ref self) {
     spent_.clear();
     const std::lock_guard lock(mutex_);
-    if (self->ticket != none) {
-      const ticket_type ended = std::exchange(self->ticket, none);
-      self->failure ? set_back(ended, *std::exchange(self->failure, {}), spent_) : finish(ended, spent_);
-      move(self, leaving_);
-      if (needs_look() || parts_) wake_once();
-    }
-    if (schedule_.ready() == 0 || !may_begin() || is_cut_short()) return false;
-    // If advance() is overdue, handlers that never suspend must not keep the executor from its other work. One has
-    // suspended if another runner has begun a record meanwhile.
+    if (self->ticket != none) end_record(self);
+    if (schedule_.ready() == 0) return false;
+    if (!may_start_handler()) return false;
+    if (shutdown_mode() == client::shutdown_mode::immediate) return false;
+
+    // Handlers that never suspend must not keep the executor from its other work for longer than a time slice. If
+    // another runner has started a record meanwhile, this one's handler has suspended.
     self->begun_at = std::chrono::steady_clock::now();
-    if (std::exchange(latest_, &*self) == &*self && self->begun_at >= turn_ends_at_) return wake_once(), false;
-    self->ticket = schedule_.take();
-    self->record = tasks_[self->ticket].record;
-    self->stop = &tasks_[self->ticket].of->stop;
-    where_.topic = self->record.topic();
-    where_.partition = self->record.partition();
-    move(self, running_[where_]);
+    const bool has_suspended = last_started_ != &*self;
+    last_started_ = &*self;
+    if (!has_suspended && self->begun_at >= slice_ends_at_) {
+      post_advance();
+      return false;
+    }
+    take_record(self);
     return true;
   }
 
+  /// With the lock.
+  void end_record(runner_ref self) {
+    const ticket ended = std::exchange(self->ticket, none);
+    if (self->outcome) {
+      on_unfinished(ended, *std::exchange(self->outcome, {}), spent_);
+    } else {
+      finish(ended, spent_);
+    }
+    move_to(between_records_, self);
+    if (take_wakeup_request() || has_pending_pause_) post_advance();
+  }
+
+  /// With the lock.
+  void take_record(runner_ref self) {
+    self->ticket = schedule_.take();
+    const task& taken = tasks_[self->ticket];
+    self->record = taken.record;
+    self->stop = &taken.batch->stop;
+    lookup_key_.topic = self->record.topic();
+    lookup_key_.partition = self->record.partition();
+    move_to(running_[lookup_key_], self);
+  }
+
   /// The coroutine still refers to the runner's cancellation signal here, so advance() is not called directly.
-  void end_runner(runner_ref self, const std::exception_ptr& thrown) {
-    KAFKA_ASSERT(thrown || self->ticket == none, "only an exception leaves a runner with a record");
-    if (thrown && self->ticket == none) fail(thrown);
+  void on_coroutine_ended(runner_ref self, const std::exception_ptr& thrown) {
+    const bool has_record = self->ticket != none;
+    KAFKA_ASSERT(thrown || !has_record, "only an exception leaves a runner with a record");
+    if (thrown && !has_record) fail(thrown);
     {
       const std::lock_guard lock(mutex_);
-      if (self->ticket != none) set_back(self->ticket, {.thrown = thrown}, spent_);
+      if (has_record) on_unfinished(self->ticket, {.fatal = thrown}, spent_);
       self->ticket = none;
-      move(self, idle_);
-      --active_;
-      if (scope_) report_load();
+      move_to(idle_, self);
+      --coroutines_;
+      if (is_attached()) report_load();
     }
     spent_.clear();
-    if (!may_begin() || schedule_.ready() > 0) wake_once();
+    if (!may_start_handler() || schedule_.ready() > 0) post_advance();
   }
 
   const std::uint64_t id_ = client::next_operation_id();
   /// How long handlers may follow each other without a call of advance(). While any runs, that is due in half the time.
-  const std::chrono::milliseconds turn_;
-  steady_time turn_ends_at_;
+  const std::chrono::milliseconds time_slice_;
+  steady_time slice_ends_at_;
 
-  /// With the lock: the runners that have a record, by its partition, and in the order in which they began it.
+  /// With the lock: the runners that have a record, by its partition, and in the order in which they started it.
   std::map<topic_partition, std::list<runner>> running_;
-  /// Those whose coroutine is about to end, and those without one, of which there is always at least one.
-  std::list<runner> leaving_;
+  /// Those that have ended a record. They get the next one, or their coroutine is about to end.
+  std::list<runner> between_records_;
+  /// Those without a coroutine. There is always at least one.
   std::list<runner> idle_;
-  /// The one that has begun a record last.
-  const runner* latest_ = nullptr;
-  /// How many have a coroutine.
-  std::size_t active_ = 0;
-  /// A key of `running_` that keeps its memory.
-  topic_partition where_;
+  /// The one that has started a record last.
+  const runner* last_started_ = nullptr;
+  /// How many runners have a coroutine.
+  std::size_t coroutines_ = 0;
+  /// For lookups in `running_`. It is reused, so that its string needs no allocation per record.
+  topic_partition lookup_key_;
   /// Batches without records, to be freed without the lock.
   batches spent_;
 
-  bool has_begun_ = false;
-  bool is_woken_ = false;
+  bool has_advanced_ = false;
+  bool is_advance_posted_ = false;
   std::optional<client::consumer_engine::loop_scope> scope_;
 };
 

@@ -8,6 +8,7 @@
 
 #include <kafka/record.hpp>
 
+#include "base/assertion.hpp"
 #include "client/progress/key_schedule.hpp"
 
 namespace kafka::client {
@@ -26,12 +27,12 @@ class claimed_records {
   // --- for the worker thread, without the lock
 
   /// Starts the next record and returns it. Returns null if none is left.
-  [[nodiscard]] const entry* begin_next() noexcept {
-    std::uint64_t now = open_.load(std::memory_order_relaxed);
+  [[nodiscard]] const entry* start_next() noexcept {
+    std::uint64_t range = unstarted_.load(std::memory_order_relaxed);
     do {
-      if (next_in(now) == end_of(now)) return nullptr;
-    } while (!open_.compare_exchange_weak(now, now + 1, std::memory_order_acq_rel, std::memory_order_relaxed));
-    return &entries_[next_in(now)];
+      if (begin_of(range) == end_of(range)) return nullptr;
+    } while (!unstarted_.compare_exchange_weak(range, range + 1, std::memory_order_acq_rel, std::memory_order_relaxed));
+    return &entries_[begin_of(range)];
   }
   /// Marks the record that was started last as finished. The store is sequentially consistent: either a thread that
   /// begins to wait for the record sees it finished, or the worker afterwards sees that a thread is waiting.
@@ -39,55 +40,63 @@ class claimed_records {
 
   // --- for any thread, with the lock
 
-  /// Calls `reported` for each record that was handled since the last call.
-  template <class Told>
-  void report(Told&& reported) {
-    for (const std::uint32_t end = finished_.load(); reported_ < end; ++reported_) reported(entries_[reported_].ticket);
+  /// Calls `function` with the ticket of each record that was finished since the last call.
+  template <class Function>
+  void collect_finished(const Function& function) {
+    const std::uint32_t end = finished_.load();
+    for (; collected_ < end; ++collected_) function(entries_[collected_].ticket);
   }
-  /// Takes back the records that the worker has not started, and calls `returned` for each.
-  template <class Returned>
-  void take_back(Returned&& returned) {
-    std::uint64_t now = open_.load(std::memory_order_relaxed);
-    while (!open_.compare_exchange_weak(now, both(next_in(now), next_in(now)), std::memory_order_acq_rel,
-                                        std::memory_order_relaxed)) {
-    }
-    for (std::uint32_t index = next_in(now); index < end_of(now); ++index) returned(entries_[index].ticket);
+  /// Takes back the records that the worker has not started, and calls `function` with the ticket of each.
+  template <class Function>
+  void take_back(const Function& function) {
+    std::uint64_t range = unstarted_.load(std::memory_order_relaxed);
+    std::uint64_t empty = 0;
+    do {
+      empty = range_of(begin_of(range), begin_of(range));
+    } while (!unstarted_.compare_exchange_weak(range, empty, std::memory_order_acq_rel, std::memory_order_relaxed));
+    for (std::uint32_t index = begin_of(range); index < end_of(range); ++index) function(entries_[index].ticket);
   }
 
   /// The record whose handler is running; null if there is none. The worker thread itself needs no lock for this.
   [[nodiscard]] const record_view* running() const noexcept {
     const std::uint32_t index = finished_.load();
-    return index < next_in(open_.load()) ? &entries_[index].record : nullptr;
+    if (index >= begin_of(unstarted_.load())) return nullptr;
+    return &entries_[index].record;
   }
 
-  /// Whether more than one record has yet to be passed on by report() or take_back(). A slow handler could then hold up
-  /// other records, which those two functions would return to the key_schedule.
-  [[nodiscard]] bool hides_more() const noexcept {
-    return end_of(open_.load(std::memory_order_relaxed)) > reported_ + 1;
+  /// Whether more than one record has yet to be passed on by collect_finished() or take_back(). A slow handler could
+  /// then hold up other records, which those two functions would return to the key_schedule.
+  [[nodiscard]] bool has_several_pending() const noexcept {
+    return end_of(unstarted_.load(std::memory_order_relaxed)) > collected_ + 1;
   }
 
-  // --- for the worker thread, with the lock, after its previous records were reported or taken back
+  // --- for the worker thread, with the lock, after its previous records were collected or taken back
 
   void clear() noexcept {
+    KAFKA_ASSERT(collected_ == finished_, "no finished record is forgotten");
     entries_.clear();
-    open_.store(0, std::memory_order_relaxed);
+    unstarted_.store(0, std::memory_order_relaxed);
     finished_.store(0, std::memory_order_relaxed);
-    reported_ = 0;
+    collected_ = 0;
   }
   void add(const entry& one) { entries_.push_back(one); }
-  void open() noexcept { open_.store(both(0, static_cast<std::uint32_t>(entries_.size()))); }
+  /// Makes the added records available to start_next() and take_back().
+  void publish() noexcept { unstarted_.store(range_of(0, static_cast<std::uint32_t>(entries_.size()))); }
   [[nodiscard]] std::size_t size() const noexcept { return entries_.size(); }
 
  private:
-  static std::uint32_t next_in(std::uint64_t open) noexcept { return static_cast<std::uint32_t>(open); }
-  static std::uint32_t end_of(std::uint64_t open) noexcept { return static_cast<std::uint32_t>(open >> 32U); }
-  static std::uint64_t both(std::uint32_t next, std::uint32_t end) noexcept { return std::uint64_t{end} << 32U | next; }
+  static std::uint32_t begin_of(std::uint64_t range) noexcept { return static_cast<std::uint32_t>(range); }
+  static std::uint32_t end_of(std::uint64_t range) noexcept { return static_cast<std::uint32_t>(range >> 32U); }
+  static std::uint64_t range_of(std::uint32_t begin, std::uint32_t end) noexcept {
+    return std::uint64_t{end} << 32U | begin;
+  }
 
   std::vector<entry> entries_;
-  /// The low 32 bits are the index of the next record to start. The high 32 bits are the index after the last record.
-  std::atomic<std::uint64_t> open_{0};
+  /// The indexes of the records that are not started, in one word, so that starting one and taking them back exclude
+  /// each other. The low 32 bits are the first index, and the high 32 bits the one after the last.
+  std::atomic<std::uint64_t> unstarted_{0};
   std::atomic<std::uint32_t> finished_{0};
-  std::uint32_t reported_ = 0;
+  std::uint32_t collected_ = 0;
 };
 
 }  // namespace kafka::client

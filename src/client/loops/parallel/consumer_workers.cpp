@@ -10,7 +10,7 @@ namespace kafka::client {
 
 namespace {
 
-constexpr std::chrono::milliseconds look_interval{100};
+constexpr std::chrono::milliseconds busy_interval{100};
 constexpr std::chrono::milliseconds idle_interval{1000};
 /// Enough ready records for quick handlers, until the polling thread has woken and polled.
 constexpr std::size_t ready_reserve = 4000;
@@ -35,7 +35,7 @@ void consumer_workers::run() {
     const std::lock_guard lock(mutex_);
     fail(std::current_exception());
   }
-  while (!wind_down(true)) wait(look_interval);
+  while (continue_shutdown(shutdown_mode::graceful) != shutdown_step::finish) wait(busy_interval);
   {
     const std::lock_guard lock(mutex_);
     is_over_ = true;
@@ -44,7 +44,7 @@ void consumer_workers::run() {
   for (worker& each : workers_) {
     if (each.thread.joinable()) each.thread.join();
   }
-  hand_back_all();
+  finish_shutdown();
   if (thrown_) std::rethrow_exception(thrown_);
 }
 
@@ -57,26 +57,34 @@ void consumer_workers::poll_records() {
     };
     each.thread = system::thread(body, system::thread::signals::inherited);
   }
-  while (goes_on()) {
-    const polled result = step();
-    if (result == polled::full) wait(look_interval);
-    if (result == polled::nothing) wait(is_busy() ? look_interval : idle_interval, true);
+  while (is_running()) {
+    const poll_result result = step();
+    if (result == poll_result::full) wait(busy_interval);
+    if (result == poll_result::nothing) wait(has_pending_work() ? busy_interval : idle_interval, true);
   }
 }
 
 void consumer_workers::wait(std::chrono::milliseconds longest, bool for_records) {
-  const bool is_ending = !goes_on() || engine_.is_leaving();  // look_by() is then soon
-  const steady_time until = look_by(longest);
-  const auto must_look = [&] {
-    return must_look_.exchange(false) || (!is_ending && (!may_begin() || control_.signals()->has_news));
+  const bool is_ending = !is_running() || engine_.is_leaving();
+  const steady_time until = next_step_at(longest);
+  const auto must_step = [&] {
+    if (must_step_.exchange(false)) return true;
+    // These would be true all the time, and `until` is soon anyway.
+    if (is_ending) return false;
+    return !may_start_handler() || control_.signals()->has_results;
   };
-  for_records ? void(engine_.wait(until, must_look)) : void(engine_.wait_for(must_look, engine_.wakeups(), until, {}));
+  if (for_records) {
+    (void)engine_.wait(until, must_step);
+  } else {
+    (void)engine_.wait_for(must_step, engine_.wakeups(), until, {});
+  }
 }
 
-void consumer_workers::give_up(const std::vector<topic_partition>& partitions, bool may_store) {
+void consumer_workers::give_up(const std::vector<topic_partition>& partitions, bool may_commit) {
   // A callback has closed the consumer, which cannot be postponed.
-  while (engine_.is_leaving() && !may_give_up(partitions, may_store)) wait(look_interval);
-  parallel_loop::give_up(partitions, may_store);
+  while (engine_.is_leaving() && prepare_revocation(partitions, may_commit) != revocation_step::give_up)
+    wait(busy_interval);
+  parallel_loop::give_up(partitions, may_commit);
 }
 
 }  // namespace kafka::client

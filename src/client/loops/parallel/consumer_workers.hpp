@@ -39,20 +39,20 @@ class consumer_workers final : public parallel_loop {
   /// What consumer::seek does, on any thread.
   [[nodiscard]] static error seek(consumer_engine& engine, const topic_partition& partition, position to);
 
-  void give_up(const std::vector<topic_partition>& partitions, bool may_store) override;
+  void give_up(const std::vector<topic_partition>& partitions, bool may_commit) override;
   [[nodiscard]] std::vector<stall> slow_handlers(steady_time now) override;
 
  private:
   struct worker {
     system::thread thread;
-    claimed_records taken;
-    /// How many records to take together: more where handlers are quick.
-    std::size_t pace = 1;
+    claimed_records claimed;
+    /// How many records to claim at once: more where handlers are quick.
+    std::size_t claim_size = 1;
     /// When it began the first of these.
     std::atomic<steady_time> begun_at{};
-    /// The record that it has begun and not finished, if any.
-    key_schedule::ticket failed = key_schedule::none;
-    setback failure;
+    /// The record whose handler has ended without finishing it, if any, and what becomes of that.
+    ticket unfinished = key_schedule::none;
+    unfinished_outcome outcome;
     /// Batches without records, to be freed without the lock.
     batches spent;
   };
@@ -63,32 +63,35 @@ class consumer_workers final : public parallel_loop {
   // --- the polling thread
 
   void poll_records();
-  /// Waits for call_polling_thread(), a stop or a choice. `for_records`: also until the engine has something.
+  /// Waits for wake_polling_thread(), a stop, a seek or a pause. `for_records`: also until the engine has something.
   void wait(std::chrono::milliseconds longest, bool for_records = false);
 
-  // --- the threads
+  // --- a worker's thread
 
   void work(worker& self);
-  void handle(worker& self);
-  /// With the lock: tells what was handled, and takes more records or waits for some. False: it is over.
-  [[nodiscard]] bool take(worker& self, std::unique_lock<std::mutex>& lock);
-  /// With the lock. False: no record can be begun.
-  [[nodiscard]] bool fill(worker& self);
-  /// Waits to be called. If others have taken records together, one free thread looks after a moment whether these are
-  /// held up.
-  void rest(worker& self, std::unique_lock<std::mutex>& lock);
+  void handle_claimed(worker& self);
+  // The others need the lock.
+  /// Tells the schedule what has become of the claimed records.
+  void end_claim(worker& self);
+  /// Claims more records, and waits if none is ready. Returns false when the loop is over.
+  [[nodiscard]] bool await_claim(worker& self, std::unique_lock<std::mutex>& lock);
+  void claim_ready_records(worker& self);
+  /// Waits to be woken. While other workers have claimed several records, one idle worker is the watcher: it wakes
+  /// after a moment, and takes back the records that wait behind a slow handler.
+  void wait_idle(worker& self, std::unique_lock<std::mutex>& lock);
+  [[nodiscard]] bool needs_watcher() const;
 
   // --- with the lock
 
   [[nodiscard]] bool is_handling(const std::vector<topic_partition>& partitions) const override;
-  [[nodiscard]] std::size_t busy_handlers() const override { return workers_.size() - idle_ + called_; }
+  [[nodiscard]] std::size_t busy_handlers() const override { return workers_.size() - idle_ + woken_; }
   void on_failure(const std::exception_ptr& thrown, const record_view* record) override;
-  void report(worker& of, batches& spent);
-  void take_back(worker& of, batches& spent);
-  void call_polling_thread();
-  void collect(batches& spent) override;
-  void gather(batches& spent) override;
-  void call_thread();
+  void collect_from(worker& of, batches& spent);
+  void take_back_from(worker& of, batches& spent);
+  void wake_polling_thread();
+  void collect_finished(batches& spent) override;
+  void reclaim_records(batches& spent) override;
+  void wake_one_worker();
   /// As many as are worth it.
   void wake_handlers() override;
   void resume_handlers() override { ready_.notify_all(); }
@@ -100,16 +103,16 @@ class consumer_workers final : public parallel_loop {
   std::condition_variable ready_;
   std::deque<worker> workers_;
   std::size_t idle_ = 0;
-  /// How many of the idle threads were called and have not come yet.
-  std::size_t called_ = 0;
-  /// One of them watches the others; see rest().
-  bool is_watched_ = false;
-  /// The pace of the thread that came last; 1 if records are held up.
-  std::size_t pace_ = 1;
+  /// How many of the idle threads were notified and have not woken yet.
+  std::size_t woken_ = 0;
+  /// See wait_idle().
+  bool has_watcher_ = false;
+  /// The claim size of the worker that came last; 1 if records have waited behind a slow handler.
+  std::size_t claim_size_ = 1;
   bool is_over_ = false;
   std::exception_ptr thrown_;
 
-  std::atomic<bool> must_look_{false};
+  std::atomic<bool> must_step_{false};
   const consumer_engine::loop_scope scope_;  // last, because its destructor asks for the progress
 };
 

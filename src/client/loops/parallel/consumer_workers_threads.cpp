@@ -11,20 +11,29 @@ namespace kafka::client {
 
 namespace {
 
-/// A worker takes as many records at once as it is expected to handle in this time, but at least one, and at most
-/// `taken_max`.
-constexpr std::chrono::microseconds taken_time{100};
-constexpr std::size_t taken_max = 128;
-/// Waking another worker costs about `taken_time / call_part`.
-constexpr std::size_t call_part = 10;
-/// How long records that a worker has taken may wait for an unexpectedly slow handler before an idle worker takes them
-/// over.
-constexpr std::chrono::milliseconds held_up_max{1};
+/// A worker claims as many records at once as it is expected to handle in this time, but at least one, and at most
+/// `claim_size_max`.
+constexpr std::chrono::microseconds claim_time{100};
+constexpr std::size_t claim_size_max = 128;
+/// How long claimed records may wait for an unexpectedly slow handler before an idle worker takes them over.
+constexpr std::chrono::milliseconds takeover_delay{1};
+
+/// The fewest records for which it pays to wake a worker, which costs about a tenth of `claim_time`.
+std::size_t records_worth_wakeup(std::size_t claim_size) noexcept {
+  return std::max<std::size_t>(claim_size / 10, 1);
+}
+
+/// The size of a worker's next claim, after it has handled `count` records in this time.
+std::size_t claim_size_for(std::size_t count, steady_time::duration took) noexcept {
+  const auto per_record = took / static_cast<std::int64_t>(count);
+  const auto fitting = claim_time / std::max<steady_time::duration>(per_record, std::chrono::nanoseconds(1));
+  return std::clamp<std::size_t>(static_cast<std::size_t>(fitting), 1, claim_size_max);
+}
 
 /// Identifies the worker of run_parallel that runs on this thread. Both pointers are null on other threads.
 struct worker_identity {
   consumer_workers* loop = nullptr;
-  const claimed_records* taken = nullptr;
+  const claimed_records* claimed = nullptr;
 };
 worker_identity& this_worker() noexcept {
   thread_local worker_identity identity;
@@ -33,37 +42,28 @@ worker_identity& this_worker() noexcept {
 
 }  // namespace
 
-error consumer_workers::seek(consumer_engine& engine, const topic_partition& partition, position to) {
-  const auto [loop, taken] = this_worker();
-  if (!loop || &loop->engine_ != &engine) return engine.seek(partition, to);
-  return loop->seek_in_handler(taken->running(), partition, to);
-}
-
-bool consumer_workers::is_handling(const std::vector<topic_partition>& partitions) const {
-  return std::any_of(workers_.begin(), workers_.end(), [&](const worker& each) {
-    const record_view* const record = each.taken.running();
-    return std::any_of(partitions.begin(), partitions.end(),
-                       [&](const auto& one) { return is_record_of(record, one); });
-  });
-}
+// --- a worker's thread
 
 void consumer_workers::work(worker& self) {
-  this_worker() = {this, &self.taken};
+  this_worker() = {this, &self.claimed};
   std::unique_lock lock(mutex_);
-  while (take(self, lock)) {
+  for (;;) {
+    end_claim(self);
+    const bool has_records = await_claim(self, lock);
+    if (!has_records) return;
     lock.unlock();
     self.spent.clear();
-    handle(self);
+    handle_claimed(self);
     lock.lock();
   }
 }
 
-void consumer_workers::handle(worker& self) {
+void consumer_workers::handle_claimed(worker& self) {
   const steady_time begun = std::chrono::steady_clock::now();
   self.begun_at.store(begun, std::memory_order_relaxed);
   std::size_t count = 0;
-  while (may_begin()) {
-    const claimed_records::entry* const next = self.taken.begin_next();
+  while (may_start_handler()) {
+    const claimed_records::entry* const next = self.claimed.start_next();
     if (!next) break;
     std::exception_ptr thrown;
     try {
@@ -72,128 +72,149 @@ void consumer_workers::handle(worker& self) {
       thrown = std::current_exception();
     }
     if (thrown || control_.is_interrupted(*next->stop)) {
-      self.failure = judge(next->ticket, next->record, thrown, *next->stop);
-      self.failed = next->ticket;
+      self.outcome = apply_failure_policy(next->ticket, next->record, thrown, *next->stop);
+      self.unfinished = next->ticket;
       return;
     }
-    self.taken.finish();
+    self.claimed.finish();
     ++count;
   }
-  if (count == 0) return;
-  const auto each = (std::chrono::steady_clock::now() - begun) / static_cast<std::int64_t>(count);
-  const auto fitting = taken_time / std::max<steady_time::duration>(each, std::chrono::nanoseconds(1));
-  self.pace = std::clamp<std::size_t>(static_cast<std::size_t>(fitting), 1, taken_max);
+  if (count > 0) self.claim_size = claim_size_for(count, std::chrono::steady_clock::now() - begun);
 }
 
-bool consumer_workers::take(worker& self, std::unique_lock<std::mutex>& lock) {
-  report(self, self.spent);
-  if (self.failed != key_schedule::none) {
-    set_back(std::exchange(self.failed, key_schedule::none), std::exchange(self.failure, {}), self.spent);
-    if (needs_look()) call_polling_thread();
+void consumer_workers::end_claim(worker& self) {
+  collect_from(self, self.spent);
+  if (self.unfinished != key_schedule::none) {
+    on_unfinished(self.unfinished, std::exchange(self.outcome, {}), self.spent);
+    self.unfinished = key_schedule::none;
+    if (take_wakeup_request()) wake_polling_thread();
   }
-  take_back(self, self.spent);
-  self.taken.clear();
-  pace_ = self.pace;
+  take_back_from(self, self.spent);
+  self.claimed.clear();
+  claim_size_ = self.claim_size;
+}
+
+bool consumer_workers::await_claim(worker& self, std::unique_lock<std::mutex>& lock) {
   while (!is_over_) {
-    if (!may_begin()) {
-      call_polling_thread();  // it must handle a stop, an exception, a seek or another change
-    } else if (fill(self)) {
-      return true;
+    if (may_start_handler()) {
+      claim_ready_records(self);
+      if (self.claimed.size() > 0) return true;
+    } else {
+      wake_polling_thread();  // it must handle a stop, an exception, a seek or another change
     }
     if (self.spent.empty()) {
-      rest(self, lock);
-    } else {
-      lock.unlock();
-      self.spent.clear();
-      lock.lock();
-      if (needs_look()) call_polling_thread();
+      wait_idle(self, lock);
+      continue;
     }
+    // The polling thread may be waiting for this memory.
+    lock.unlock();
+    self.spent.clear();
+    lock.lock();
+    if (take_wakeup_request()) wake_polling_thread();
   }
   return false;
 }
 
-bool consumer_workers::fill(worker& self) {
-  // Take a fair share of the ready records, but at least as many as would justify waking another worker.
-  const std::size_t pace = std::min(self.pace, pace_);
-  const std::size_t share = std::max({schedule_.ready() / workers_.size(), pace / call_part, std::size_t{1}});
-  key_schedule::ticket last = key_schedule::none;
-  while (self.taken.size() < pace) {
-    key_schedule::ticket one = self.taken.size() < share ? schedule_.take() : key_schedule::none;
-    if (one == key_schedule::none && last != key_schedule::none) one = schedule_.take_next(last);
-    if (one == key_schedule::none) break;
-    self.taken.add({one, tasks_[one].record, &tasks_[one].of->stop});
-    last = one;
+void consumer_workers::claim_ready_records(worker& self) {
+  const std::size_t size_max = std::min(self.claim_size, claim_size_);
+  const std::size_t fair_share = std::max(schedule_.ready() / workers_.size(), records_worth_wakeup(size_max));
+  ticket last = key_schedule::none;
+  while (self.claimed.size() < size_max) {
+    ticket next = key_schedule::none;
+    if (self.claimed.size() < fair_share) next = schedule_.take();
+    // No other worker could start the next record with the same key, so it does not count against the share.
+    if (next == key_schedule::none && last != key_schedule::none) next = schedule_.take_next(last);
+    if (next == key_schedule::none) break;
+    self.claimed.add({next, tasks_[next].record, &tasks_[next].batch->stop});
+    last = next;
   }
-  if (self.taken.size() == 0) return false;
-  self.taken.open();
+  if (self.claimed.size() == 0) return;
+  self.claimed.publish();
   wake_handlers();
-  // Wake an idle worker, which takes over this worker's unstarted records if this worker's handler is slow; see rest().
-  if (self.taken.hides_more() && !is_watched_ && idle_ > called_) call_thread();
-  return true;
+
+  // An idle worker must watch this claim, and take it over if the handler turns out to be slow.
+  if (has_watcher_) return;
+  if (idle_ <= woken_) return;
+  if (self.claimed.has_several_pending()) wake_one_worker();
 }
 
-void consumer_workers::rest(worker& self, std::unique_lock<std::mutex>& lock) {
-  const bool watches = !is_watched_ && std::any_of(workers_.begin(), workers_.end(),
-                                                   [](const worker& each) { return each.taken.hides_more(); });
+bool consumer_workers::needs_watcher() const {
+  if (has_watcher_) return false;
+  return std::ranges::any_of(workers_, [](const worker& each) { return each.claimed.has_several_pending(); });
+}
+
+void consumer_workers::wait_idle(worker& self, std::unique_lock<std::mutex>& lock) {
+  const bool watches = needs_watcher();
   ++idle_;
   report_load();
   if (watches) {
-    is_watched_ = true;
-    if (ready_.wait_for(lock, held_up_max) == std::cv_status::timeout) {
-      gather(self.spent);
-      if (schedule_.ready() > 0) pace_ = 1;  // handlers have become slower
+    has_watcher_ = true;
+    if (ready_.wait_for(lock, takeover_delay) == std::cv_status::timeout) {
+      reclaim_records(self.spent);
+      if (schedule_.ready() > 0) claim_size_ = 1;  // handlers have become slower
     }
-    is_watched_ = false;
+    has_watcher_ = false;
   } else {
     ready_.wait(lock);
   }
   --idle_;
   report_load();
-  if (called_ > 0) --called_;
+  if (woken_ > 0) --woken_;
 }
 
-void consumer_workers::on_failure(const std::exception_ptr& thrown, const record_view* /*record*/) {
-  if (!thrown_) thrown_ = thrown;
-  engine_.nudge();
+error consumer_workers::seek(consumer_engine& engine, const topic_partition& partition, position to) {
+  const auto [loop, claimed] = this_worker();
+  const bool is_own_handler = loop && &loop->engine_ == &engine;
+  if (!is_own_handler) return engine.seek(partition, to);
+  return loop->seek_in_handler(claimed->running(), partition, to);
 }
 
-void consumer_workers::report(worker& of, batches& spent) {
-  of.taken.report([&](key_schedule::ticket one) { finish(one, spent); });
-  if (needs_look()) call_polling_thread();
+// --- the workers' records, as any thread sees them
+
+void consumer_workers::collect_from(worker& of, batches& spent) {
+  of.claimed.collect_finished([&](ticket one) { finish(one, spent); });
+  if (take_wakeup_request()) wake_polling_thread();
 }
 
-void consumer_workers::call_polling_thread() {
-  must_look_ = true;
-  engine_.nudge();
-}
-
-void consumer_workers::take_back(worker& of, batches& spent) {
-  of.taken.take_back([&](key_schedule::ticket one) {
-    if (!schedule_.put_back(one)) release(one, spent);
+void consumer_workers::take_back_from(worker& of, batches& spent) {
+  of.claimed.take_back([&](ticket one) {
+    const bool is_still_scheduled = schedule_.put_back(one);
+    if (!is_still_scheduled) release(one, spent);
   });
 }
 
-void consumer_workers::gather(batches& spent) {
+void consumer_workers::collect_finished(batches& spent) {
+  for (worker& each : workers_) collect_from(each, spent);
+}
+
+void consumer_workers::reclaim_records(batches& spent) {
   for (worker& each : workers_) {
-    report(each, spent);
-    take_back(each, spent);
+    collect_from(each, spent);
+    take_back_from(each, spent);
   }
 }
 
-void consumer_workers::collect(batches& spent) {
-  for (worker& each : workers_) report(each, spent);
+bool consumer_workers::is_handling(const std::vector<topic_partition>& partitions) const {
+  for (const worker& each : workers_) {
+    const record_view* const record = each.claimed.running();
+    for (const topic_partition& where : partitions) {
+      if (is_record_of(record, where)) return true;
+    }
+  }
+  return false;
 }
 
 std::vector<stall> consumer_workers::slow_handlers(steady_time now) {
+  // For each partition: since when its slowest handler has been running, and for which offset.
   std::map<topic_partition, std::pair<steady_time, std::int64_t>> oldest;
   {
     const std::lock_guard lock(mutex_);
     for (const worker& each : workers_) {
-      const record_view* const record = each.taken.running();
+      const record_view* const record = each.claimed.running();
       if (!record) continue;
       const std::pair running(each.begun_at.load(std::memory_order_relaxed), record->offset());
       if (now - running.first < slow_handler) continue;
-      auto& known = oldest.try_emplace({std::string(record->topic()), record->partition()}, running).first->second;
+      auto& known = oldest.try_emplace(record->to_topic_partition(), running).first->second;
       known = std::min(known, running);
     }
   }
@@ -203,16 +224,28 @@ std::vector<stall> consumer_workers::slow_handlers(steady_time now) {
   return out;
 }
 
-void consumer_workers::call_thread() {
-  ++called_;
+// --- waking threads
+
+void consumer_workers::on_failure(const std::exception_ptr& thrown, const record_view* /*record*/) {
+  if (!thrown_) thrown_ = thrown;
+  engine_.nudge();
+}
+
+void consumer_workers::wake_polling_thread() {
+  must_step_ = true;
+  engine_.nudge();
+}
+
+void consumer_workers::wake_one_worker() {
+  ++woken_;
   ready_.notify_one();
 }
 
 void consumer_workers::wake_handlers() {
-  if (!may_begin()) return;
-  const std::size_t worth = std::max<std::size_t>(pace_ / call_part, 1);
-  const std::size_t wanted = std::min(idle_, (schedule_.ready() + worth - 1) / worth);
-  while (called_ < wanted) call_thread();
+  if (!may_start_handler()) return;
+  const std::size_t per_worker = records_worth_wakeup(claim_size_);
+  const std::size_t wanted = std::min(idle_, (schedule_.ready() + per_worker - 1) / per_worker);
+  while (woken_ < wanted) wake_one_worker();
 }
 
 }  // namespace kafka::client

@@ -9,61 +9,64 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <set>
+#include <span>
 #include <stop_token>
-#include <unordered_map>
-#include <utility>
 #include <vector>
 
 #include <kafka/record.hpp>
 
+#include "base/assertion.hpp"
 #include "client/engine/consumer_engine.hpp"
-#include "client/loops/sequential/consumer_loop.hpp"
 #include "client/loops/kept_batch.hpp"
 #include "client/loops/loop_control.hpp"
+#include "client/loops/loop_errors.hpp"
+#include "client/loops/parallel/backpressure.hpp"
+#include "client/loops/parallel/failed_records.hpp"
+#include "client/loops/parallel/paused_failures.hpp"
 #include "client/progress/key_schedule.hpp"
 
 namespace kafka::client {
 
-/// The rules of a loop that runs several handlers at a time. It polls records into a key_schedule, within limits, and
-/// reports for each partition the position before which all records are handled, and with it what is handled beyond.
+/// The common part of run_parallel and of an async_run with a concurrency. It polls records into a key_schedule, within
+/// limits, and reports for each partition the offset before which all records are processed, and which later ones are.
 /// It neither waits nor calls a handler: the derived class does both, and connects the loop to the engine.
 ///
-/// When partitions go, or the loop ends, no handler begins a record of them. Running handlers and dead letters are
-/// waited for, while the other partitions go on.
+/// "The lock" is `mutex_`. A parameter `spent` collects batches that have no unfinished record any more, so that the
+/// caller can free them after it has released the lock.
 class parallel_loop : public record_loop {
  public:
   void report_progress() final;
-  [[nodiscard]] bool may_give_up(const std::vector<topic_partition>& partitions, bool may_store) final;
-  void give_up(const std::vector<topic_partition>& partitions, bool may_store) override;
+  [[nodiscard]] revocation_step prepare_revocation(const std::vector<topic_partition>& partitions,
+                                                   bool may_commit) final;
+  void give_up(const std::vector<topic_partition>& partitions, bool may_commit) override;
 
  protected:
+  using ticket = key_schedule::ticket;
   using batches = std::vector<std::unique_ptr<kept_batch>>;
 
   /// About how many records of one partition may be unfinished per handler.
   static constexpr std::size_t unfinished_max = 1000;
 
-  /// By ticket: the record, and what keeps it alive.
+  /// An unfinished record, and what keeps it alive.
   struct task {
     record_view record;
-    kept_batch* of = nullptr;
+    kept_batch* batch = nullptr;
   };
-  enum class polled : std::uint8_t {
+  enum class poll_result : std::uint8_t {
     records,  ///< They are in the schedule.
-    again,    ///< There was an error.
-    nothing,  ///< Wait until the engine has something, or needs_look().
-    full,     ///< Wait until needs_look().
+    again,    ///< There was an error, or the loop is ending.
+    nothing,  ///< Wait until the engine has something, or for take_wakeup_request().
+    full,     ///< Wait for take_wakeup_request().
   };
 
-  /// About `records_max` records may be unfinished, and `ready_max` ready for a handler; see exceeds_share().
+  /// For the two limits see `backpressure`.
   parallel_loop(consumer_engine& engine, const loop_options& options, loop_control& control, std::size_t records_max,
                 std::size_t ready_max)
       : engine_(engine),
         control_(control),
         errors_(engine, options),
         handlers_max_(options.concurrency),
-        records_max_(records_max),
-        ready_max_(ready_max) {}
+        limits_{.records_max = records_max, .ready_max = ready_max} {}
   ~parallel_loop() = default;
 
   // --- what the derived class knows and does
@@ -76,85 +79,90 @@ class parallel_loop : public record_loop {
 
   // --- the same, with the lock
 
-  /// Whether a handler has a record of these partitions, even one from before a seek, which is in no reading.
+  /// Whether a handler has a record of these partitions, even one from before a seek.
   [[nodiscard]] virtual bool is_handling(const std::vector<topic_partition>& partitions) const = 0;
   /// How many handlers have a record, or are about to take one.
   [[nodiscard]] virtual std::size_t busy_handlers() const = 0;
   // The others are for handlers on other threads than the polling one.
-  /// Finishes the records that were handled and not reported yet.
-  virtual void collect(batches& /*spent*/) {}
-  /// Also takes back the records that were taken but not begun.
-  virtual void gather(batches& /*spent*/) {}
+  /// Calls finish() for the records that handlers have processed since the last call.
+  virtual void collect_finished(batches& /*spent*/) {}
+  /// The same, and takes back the records that threads have taken but not started.
+  virtual void reclaim_records(batches& /*spent*/) {}
   /// More records may be ready.
   virtual void wake_handlers() {}
-  /// may_begin() may have become true.
+  /// may_start_handler() may have become true.
   virtual void resume_handlers() {}
 
-  // --- for the polling thread
+  // --- for the polling thread (parallel_loop.cpp)
 
   /// Throws if the membership has already ended.
   void begin();
-  /// Applies the user's choices, stores the progress, and polls once if there is room.
-  [[nodiscard]] polled step();
-  /// Whether there will be progress to store or a partition to forget, even if no records arrive.
-  [[nodiscard]] bool is_busy();
-  /// When to call step() or wind_down() again at the latest.
-  [[nodiscard]] steady_time look_by(std::chrono::milliseconds longest);
-  /// Takes the place of step() once the loop is ending. Returns true when no handler is running and no letter is
-  /// awaited.
-  [[nodiscard]] bool wind_down(bool awaits_letters);
-  /// Forgets partitions that the user has moved, paused or deselected. Those of paused partitions are read again after
-  /// they are resumed. `serves`: the group's changes are applied before that.
-  void heed_choices(bool serves);
-  /// Goes back to what is not handled, and forgets all partitions.
-  void hand_back_all();
+  /// Applies seeks and pauses, commits the progress, and polls once if there is room.
+  [[nodiscard]] poll_result step();
+  /// Whether step() will have something to do even if no records arrive.
+  [[nodiscard]] bool has_pending_work();
+  /// When to call step() or continue_shutdown() again at the latest.
+  [[nodiscard]] steady_time next_step_at(std::chrono::milliseconds longest);
+  /// Takes the place of step() once is_running() is false, until it returns `finish`.
+  [[nodiscard]] shutdown_step continue_shutdown(shutdown_mode mode);
+  /// Reports the progress for the last time, rewinds all partitions to their unprocessed records, and forgets them.
+  void finish_shutdown();
 
   // --- for handlers
 
   /// False once the loop is ending.
-  [[nodiscard]] bool goes_on() const noexcept { return !is_stopped() && !has_failed_.load(std::memory_order_relaxed); }
-  /// Ends the loop with this exception. That of a record's handler goes to judge() instead.
+  [[nodiscard]] bool is_running() const noexcept {
+    return !is_stopped() && !has_failed_.load(std::memory_order_relaxed);
+  }
+  /// Ends the loop with this exception. That of a record's handler goes to apply_failure_policy() instead.
   void fail(const std::exception_ptr& thrown, const record_view* record = nullptr) {
     has_failed_ = true;
     on_failure(thrown, record);
   }
-  /// Whether handlers may begin records now. Not while the user's latest choices wait to be heeded, or many failures to
-  /// be reported.
-  [[nodiscard]] bool may_begin() const noexcept {
-    return engine_.choices() == choices_.load(std::memory_order_relaxed) && goes_on() && !control_.is_congested();
+  [[nodiscard]] bool may_start_handler() const noexcept {
+    // A seek or a pause that the polling thread has not applied yet may have made the scheduled records obsolete.
+    if (engine_.change_count() != applied_change_count_.load(std::memory_order_relaxed)) return false;
+    if (control_.has_report_backlog()) return false;
+    return is_running();
   }
-  /// loop_control::judge for a record in hand. Pass the result to set_back().
-  [[nodiscard]] setback judge(key_schedule::ticket one, const record_view& record, const std::exception_ptr& thrown,
-                              const std::stop_token& stop);
+  /// loop_control::on_unfinished for a taken record. Pass the result to on_unfinished().
+  [[nodiscard]] unfinished_outcome apply_failure_policy(ticket one, const record_view& record,
+                                                        const std::exception_ptr& thrown, const std::stop_token& stop);
   /// The seek of the handler that has the record `own`. One that seeks back to its own record, or further, cannot know
   /// which earlier records are unfinished. Reading then continues at the first of these.
   [[nodiscard]] error seek_in_handler(const record_view* own, const topic_partition& partition, position to);
 
   // --- with the lock
 
-  /// For a record that is handled.
-  void finish(key_schedule::ticket one, batches& spent) {
-    const key_schedule::line of = schedule_.line_of(one);
+  /// For a record that is processed.
+  void finish(ticket one, batches& spent) {
+    const key_schedule::queue_id queue = schedule_.queue_of(one);
     schedule_.finish(one);
     release(one, spent);
-    if (of != key_schedule::none && over_share_[of] && !exceeds_share(of, 2)) needs_look_ = true;
+    if (queue == key_schedule::none) return;
+    if (!is_over_share_[queue]) return;
+    if (!limits_.exceeds_share(schedule_, queue, /*is_suspended=*/true)) wakeup_requested_ = true;
   }
   /// For any other record whose handler has ended. It stays unfinished, so that no commit passes it and later records
-  /// with its key do not begin.
-  void set_back(key_schedule::ticket one, setback&& state, batches& spent);
-  void release(key_schedule::ticket one, batches& spent) {
-    if (!setbacks_.empty()) forget_setback(one);
-    kept_batch* const of = tasks_[one].of;
-    if (--of->left == 0) spent.emplace_back(of);
+  /// with its key do not start.
+  void on_unfinished(ticket one, unfinished_outcome&& outcome, batches& spent);
+  /// For a record that has left the schedule.
+  void release(ticket one, batches& spent) {
+    if (!failed_.empty()) failed_.remove(one);
+    kept_batch* const batch = tasks_[one].batch;
+    KAFKA_ASSERT(batch->unfinished > 0, "each record is released once");
+    if (--batch->unfinished == 0) spent.emplace_back(batch);
   }
-  /// After records were finished: whether there is room again, or a suspended partition can be resumed. True only once.
-  [[nodiscard]] bool needs_look();
+  /// Call it after handlers have ended. Returns true, once, if the polling thread must be woken: because there is room
+  /// again, a suspended partition can be resumed, or a record has begun to wait.
+  [[nodiscard]] bool take_wakeup_request();
   /// Tells the metrics how busy the handlers are. While records wait, for a handler or for their key, no capacity
   /// counts as spare.
   void report_load();
 
   [[nodiscard]] static bool is_record_of(const record_view* record, const topic_partition& partition) {
-    return record && record->partition() == partition.partition && record->topic() == partition.topic;
+    if (!record) return false;
+    return record->partition() == partition.partition && record->topic() == partition.topic;
   }
   [[nodiscard]] static stall stall_of(const topic_partition& where, std::int64_t offset, steady_time::duration lasts);
 
@@ -162,115 +170,143 @@ class parallel_loop : public record_loop {
   loop_control& control_;
   loop_errors errors_;
   const std::size_t handlers_max_;
-  /// Some reading is_parting. Only for the polling thread.
-  bool parts_ = false;
-  /// consumer_engine::choices() when they were last heeded.
-  std::atomic<std::uint64_t> choices_{0};
+  /// A paused partition waits for its handlers or its dead letters. Only for the polling thread.
+  bool has_pending_pause_ = false;
   std::atomic<bool> has_failed_{false};
 
-  std::mutex mutex_;  // "the lock"; guards the next two members
+  /// Guards the next two members, and those below that say so.
+  std::mutex mutex_;
   key_schedule schedule_;
+  /// By ticket.
   std::vector<task> tasks_;
 
  private:
+  /// After the application has paused a partition, it passes through these states, and is then forgotten.
+  enum class pause_state : std::uint8_t { not_paused, awaiting_handlers, awaiting_letters };
+
   /// A partition from its assignment, or the last seek, on. Other threads than the polling one use it only in
   /// report_progress(), with the lock.
-  struct reading {
-    key_schedule::line number = 0;
-    uuid topic;
+  struct partition_state {
+    key_schedule::queue_id queue = 0;
+    uuid topic_id;
     std::stop_token stop;
     std::uint64_t seek_version = 0;
-    /// Where its records end that were polled.
+    /// The offset after its last polled record.
     std::int64_t polled_end = 0;
+
     bool is_suspended = false;
-    /// It is held while records before this offset are unfinished; see hold_back().
-    std::int64_t suspended_before = 0;
-    /// The user has paused it: it is forgotten when nothing of it runs any more, and its letters are written.
-    bool is_parting = false;
-    /// Since when it has waited only for letters.
-    steady_time idle_since = never;
-    /// The engine does not know yet that all polled records are handled.
-    bool is_open = false;
-    /// What was reported last: the position, and how many records were handled then.
-    std::int64_t stored = -1;
-    std::uint64_t stored_count = 0;
-    steady_time store_metadata_at{};
+    /// If not 0, it is suspended while records before this offset are unfinished; see postpone_error().
+    std::int64_t postponed_error_at = 0;
+
+    pause_state pause = pause_state::not_paused;
+    steady_time awaits_letters_since = never;
+
+    /// The engine counts some of its polled records as unprocessed.
+    bool is_reported_unfinished = false;
+    /// What was reported last: the offset, and how many records were finished then.
+    std::int64_t reported_offset = -1;
+    std::uint64_t reported_count = 0;
+    /// If only the list of processed records beyond the offset has changed, that is reported at this time.
+    steady_time report_ranges_at{};
   };
-  using readings = std::map<topic_partition, reading>;
-  /// The failed records that a pause has taken out of the schedule, so that they keep their attempts.
-  struct paused_failures {
-    struct failure {
-      failure_count count;
-      steady_time retry_at;
-    };
-    /// Differs from the engine's after the application's seek.
-    std::uint64_t seek_version = 0;
-    /// By offset and timestamp, which tells a record from one that has replaced it.
-    std::map<std::pair<std::int64_t, timestamp_ms>, failure> records;
+  using partition_map = std::map<topic_partition, partition_state>;
+
+  /// The partitions for which prepare_revocation() was called, and give_up() not yet.
+  struct pending_revocation {
+    std::vector<topic_partition> partitions;
+    steady_time since;
+    bool may_commit = true;
   };
 
-  [[nodiscard]] polled poll();
-  void store_handled();
-  /// Finishes the records whose letters are written, and lets those begin whose retry is due.
-  void resume_waiting();
-  /// With the lock.
-  void forget_setback(key_schedule::ticket one);
-  /// With the lock: what the record's earlier failures have used up.
-  [[nodiscard]] failure_count count_of(key_schedule::ticket one, const record_view& record) const;
-  /// With the lock: whether a paused partition without running handlers should still wait for letters.
-  [[nodiscard]] bool awaits_letters_of(const topic_partition& where, const reading& one) const;
-  /// hand_back() for a paused partition.
-  readings::iterator set_aside(readings::iterator which);
+  // --- polling (parallel_loop_polling.cpp)
+
+  [[nodiscard]] poll_result poll();
+  /// Allocates room for a poll, and returns for how many records. Without room, it calls wake_when_room().
+  [[nodiscard]] std::optional<std::size_t> reserve_for_poll();
+  /// With the lock. Makes take_wakeup_request() return true when there is room again.
+  void wake_when_room();
   /// Leaves an error with next_offset() to a later poll if records before that offset are unfinished, because a seek in
-  /// on_error would drop them. False: it is to be reported now.
-  [[nodiscard]] bool hold_back(const error& failure);
+  /// on_error would drop them. Returns false if it is to be reported now.
+  [[nodiscard]] bool postpone_error(const error& failure);
   /// With the lock.
-  [[nodiscard]] bool has_unfinished_before(const reading& one, std::int64_t offset) const;
-  void dispatch(std::vector<record_chunk> chunks);
-  [[nodiscard]] reading& reading_of(const topic_partition& where, const record_view& first);
+  [[nodiscard]] bool has_unfinished_before(const partition_state& state, std::int64_t offset) const;
+  /// Adds the polled records to the schedule.
+  void schedule(std::vector<record_chunk> chunks);
+  /// Returns the size of their keys and values.
+  std::size_t schedule_records(std::span<const record_view> records, kept_batch& batch, partition_state& state);
+  /// The state of the partition whose next polled record is `first`.
+  [[nodiscard]] partition_state& prepare_partition(const topic_partition& where, const record_view& first);
+  [[nodiscard]] partition_state& find_or_add_partition(const topic_partition& where, const record_view& first);
   /// The log was truncated: `first` replaces a record that was polled before.
-  void rewind(const reading& one, const record_view& first);
-  /// Stops reading partitions that use up the room for unfinished records, and goes on with them when there is some.
-  void share_room();
-  /// With the lock. A partition may use any room that is free. Once the ready records, the unfinished ones or their
-  /// bytes reach a limit, it must not have more than its equal share of that. `weight` is 2 for one that is suspended,
-  /// so that it is not suspended and resumed with each record.
-  [[nodiscard]] bool exceeds_share(key_schedule::line of, std::size_t weight) const noexcept;
-  /// How much the records in hand may keep in memory: what fetched records leave of prefetch_bytes_max, at least half.
-  [[nodiscard]] std::size_t bytes_max() const;
-  [[nodiscard]] bool is_full() const { return memory_.bytes() >= bytes_max(); }
-  /// Copies records that keep much other memory alive.
-  void squeeze();
-  /// With the lock.
-  void move_out(kept_batch* from, const std::vector<key_schedule::ticket>& tickets, batches& spent);
-  /// With the lock.
-  [[nodiscard]] bool has_advanced(const reading& one) const;
-  /// With the lock: reports the progress of a partition to the engine.
-  void advance(const topic_partition& where, reading& one);
-  /// With the lock: what is handled beyond the position.
-  [[nodiscard]] processed_ranges beyond(const topic_partition& where, const reading& one) const;
-  /// With the lock.
-  readings::iterator forget(readings::iterator which, batches& spent);
-  /// Goes back to what is not handled, and forgets the partition.
-  readings::iterator hand_back(readings::iterator which);
-  /// Drops the unfinished records of recreated topics: they are neither started nor stored any more.
-  void drop_replaced();
-  /// With the lock.
-  void release(const std::vector<key_schedule::ticket>& dropped, batches& spent);
+  void drop_truncated(const partition_state& state, const record_view& first);
+  /// Suspends the partitions that exceed their share of the room for unfinished records, and resumes the others.
+  void update_suspensions();
 
-  const std::size_t records_max_;
-  const std::size_t ready_max_;
-  steady_time store_at_{};
-  readings readings_;
+  // --- memory (parallel_loop_memory.cpp)
+
+  /// How much the unfinished records may keep in memory: what fetched records leave of prefetch_bytes_max, at least
+  /// half.
+  [[nodiscard]] std::size_t bytes_max() const;
+  [[nodiscard]] bool is_memory_full() const { return memory_.bytes() >= bytes_max(); }
+  [[nodiscard]] bool is_compaction_due() const;
+  /// Copies records that keep much other memory alive.
+  void compact_memory();
+  /// With the lock. `tickets` are all unfinished records of the batch.
+  void replace_by_copy(kept_batch* from, const std::vector<ticket>& tickets, batches& spent);
+
+  // --- progress (parallel_loop_progress.cpp)
+
+  /// Reports and commits the progress, unless that was done a moment ago.
+  void commit_if_due();
+  /// These four need the lock.
+  [[nodiscard]] bool has_progress(const partition_state& state) const;
+  [[nodiscard]] bool is_report_due(const partition_state& state, steady_time now) const;
+  void report_partition(const topic_partition& where, partition_state& state);
+  [[nodiscard]] processed_ranges processed_beyond_offset(const topic_partition& where,
+                                                         const partition_state& state) const;
+
+  // --- seeks, pauses and revocations (parallel_loop_partitions.cpp)
+
+  [[nodiscard]] bool has_lost_partitions() const noexcept { return revocation_ && !revocation_->may_commit; }
+  enum class rebalances : std::uint8_t { apply, ignore };
+  /// Forgets the partitions that the application has moved, paused or unassigned. Paused ones are read again after they
+  /// are resumed. With rebalances::apply, the group's changes are applied before that.
+  void apply_partition_changes(rebalances group_changes);
+  /// The same for one partition, whose entry it may erase.
+  void apply_change(partition_map::iterator which);
+  /// These two need the lock. The second returns true when the partition has nothing left to wait for.
+  void begin_pause(partition_state& state, batches& spent);
+  [[nodiscard]] bool continue_pause(const topic_partition& where, partition_state& state);
+  /// rewind_and_forget() that keeps the attempts of failed records.
+  void finish_pause(partition_map::iterator which);
+  /// Drops the unfinished records of recreated topics: they are neither started nor committed any more.
+  void drop_recreated_topics();
+  /// Reports the partition's progress, so that its unprocessed records are read again, and forgets it.
+  void rewind_and_forget(partition_map::iterator which);
+  /// These two need the lock.
+  void forget(partition_map::iterator which, batches& spent);
+  void release(const std::vector<ticket>& dropped, batches& spent);
+
+  // --- failed records (parallel_loop_failures.cpp)
+
+  /// Finishes the records whose dead letters are written, and makes those ready whose retry is due.
+  void resume_failed_records();
+  /// With the lock: what the record's earlier failures have used up.
+  [[nodiscard]] failure_count count_of(ticket one, const record_view& record) const;
+  /// With the lock: whether resume_failed_records() has yet to finish a record of the partition.
+  [[nodiscard]] bool has_acknowledged_letter(const partition_state& state) const;
+
+  /// consumer_engine::change_count() at the last apply_partition_changes().
+  std::atomic<std::uint64_t> applied_change_count_{0};
+
+  // Only for the polling thread.
+  partition_map partitions_;
+  std::optional<pending_revocation> revocation_;
+  steady_time commit_at_{};
   /// The mean size of the records that were polled last.
   std::size_t record_bytes_ = 1U << 20U;
-  std::size_t squeezed_at_ = 0;
-  steady_time may_squeeze_at_{};
-  /// The partitions for which may_give_up() was called and give_up() not yet, and since when.
-  std::vector<topic_partition> going_;
-  steady_time going_since_ = never;
-  /// They cannot be committed.
-  bool has_lost_ = false;
+  std::size_t bytes_after_compaction_ = 0;
+  steady_time may_compact_at_{};
   buffer_pool copies_{0};
   kept_memory memory_;
 
@@ -279,21 +315,16 @@ class parallel_loop : public record_loop {
   /// Guarded by it: the first unfinished record when a handler sought to a position that has to be looked up.
   std::map<topic_partition, position> unfinished_at_seek_;
 
-  /// With the lock. What report_load() reported last, in handlers.
+  // With the lock.
+  /// As of the last update_suspensions(). The second is by queue.
+  backpressure limits_;
+  std::vector<bool> is_over_share_;
+  /// What report_load() reported last, in handlers.
   std::size_t load_ = 0;
-  /// With the lock. The polling thread waits for room, and until fewer records than this are unfinished; 0: it does not
-  /// wait.
-  std::size_t room_below_ = 0;
-  /// With the lock, as of the last share_room(): the number of assigned partitions, bytes_max(), and by line whether
-  /// exceeds_share().
-  std::size_t partitions_ = 1;
-  std::size_t bytes_max_ = 0;
-  std::vector<bool> over_share_;
-  bool needs_look_ = false;
-  /// With the lock: the unfinished records that have failed, and those among them that wait for a time.
-  std::unordered_map<key_schedule::ticket, setback> setbacks_;
-  std::set<std::pair<steady_time, key_schedule::ticket>> retries_;
-  /// With the lock.
+  /// If not 0, the polling thread waits for free memory, and until fewer records than this are unfinished.
+  std::size_t wake_below_records_ = 0;
+  bool wakeup_requested_ = false;
+  failed_records failed_;
   std::map<topic_partition, paused_failures> paused_failures_;
 };
 

@@ -1,127 +1,163 @@
 // SPDX-License-Identifier: Apache-2.0
-// The records of a sequential loop that wait for their retry or their dead letter.
+#include "client/loops/sequential/failed_partitions.hpp"
+
 #include <algorithm>
 #include <utility>
 
-#include "client/loops/sequential/current_poll.hpp"
+#include "base/assertion.hpp"
 
 namespace kafka::client {
 
-bool poll_in_hand::has_failures() const {
-  return std::ranges::any_of(parts_, [](const auto& one) { return one.second.has_failure; });
+failed_partitions::identity failed_partitions::identity_of(const record_view& record) const {
+  return {record.offset(), record.leader_epoch(), record.timestamp(), engine_.topic_of(record.to_topic_partition())};
 }
 
-poll_in_hand::identity poll_in_hand::identity_of_last() const {
-  const record_view& last = *last_received_;
-  return {last.offset(), last.leader_epoch(), last.timestamp(), engine_.topic_of(last.to_topic_partition())};
+const failed_record* failed_partitions::find(const record_view& record) const {
+  const auto found = failed_.find(record.to_topic_partition());
+  if (found == failed_.end()) return nullptr;
+  if (found->second.record != identity_of(record)) return nullptr;
+  return &found->second.waiting;
 }
 
-setback* poll_in_hand::last_setback() {
-  const auto found = current_->has_failure ? failures_.find(last_received_->to_topic_partition()) : failures_.end();
-  return found != failures_.end() && found->second.which == identity_of_last() ? &found->second.state : nullptr;
+void failed_partitions::add(const record_view& record, failed_record waiting, std::uint64_t seek_version) {
+  failed_.insert_or_assign(record.to_topic_partition(), failure{std::move(waiting), identity_of(record), seek_version});
 }
 
-bool poll_in_hand::admits() {
-  if (control_.is_interrupted(stop())) return leave(), false;
-  const topic_partition where = last_received_->to_topic_partition();
-  const setback* const before = last_setback();
-  if (before && after({}) < before->retry_at) return wait_for(failures_.at(where)), false;
-  // A processor writes the letter itself. After an abort, it also repeats the records before the failed one.
-  if (style_ == style::transactional) return true;
-  if (before && before->letter) return settle(nullptr), false;
-  if (before) return true;
-  // The failed record is processed, or compaction or a truncation has removed it.
-  failures_.erase(where);
-  current_->has_failure = false;
-  return true;
+void failed_partitions::remove_before(const topic_partition& where, std::int64_t offset) {
+  const auto found = failed_.find(where);
+  if (found == failed_.end()) return;
+  if (found->second.record.offset < offset) failed_.erase(found);
 }
 
-void poll_in_hand::set_back(const std::exception_ptr& thrown) {
-  const setback* const before = last_setback();
-  setback state = control_.judge(*last_received_, thrown, stop(), before ? before->count : failure_count());
-  if (state.thrown) std::rethrow_exception(state.thrown);
-  if (!state.waits) return leave();
-  wait_for(
-      failures_[last_received_->to_topic_partition()] = {std::move(state), identity_of_last(), current_->seek_version});
-}
-
-void poll_in_hand::wait_for(failed_record& failed) {
-  const topic_partition where = last_received_->to_topic_partition();
-  const bool was_gone = current_->is_gone;
-  leave();
-  look_at_ = {};
-  // After a seek or a pause, the partition is not read anyway, or not here.
-  if (was_gone || engine_.change_since_poll(where) != consumer_engine::partition_change::none) return;
+failed_partitions::reread_by failed_partitions::suspend(const topic_partition& where,
+                                                        std::span<const record_chunk> poll, std::size_t processed) {
+  KAFKA_ASSERT(contains(where), "only a failed record suspends its partition");
+  failure& failed = failed_.at(where);
   engine_.set_suspended({where}, true);
-  failed.suspends = true;
-  // If the handler has committed its record, only a rewind takes that back.
-  if (engine_.standing_of(where).first_unprocessed > last_received_->offset()) return rewind(where);
-  failed.is_polled = current_->is_kept = true;
-  if (memory_.bytes() >= engine_.config().prefetch_bytes_max) return;
-  std::vector<kept_batch> rest;
-  std::size_t processed = current_->processed.count;
-  for (const record_chunk& chunk : chunks_) {
-    if (chunk.partition != where.partition || *chunk.topic != where.topic) continue;
+
+  // If the handler has committed its record before it failed, only a rewind takes that commit back.
+  if (engine_.standing_of(where).first_unprocessed > failed.record.offset) {
+    failed.suspended = suspension::rewound;
+    rewind(where);
+    return reread_by::caller;
+  }
+  failed.suspended = suspension::polled;
+  if (memory_.bytes() < engine_.config().prefetch_bytes_max) failed.kept = keep_records(where, poll, processed);
+  return reread_by::take_due;
+}
+
+std::vector<kept_batch> failed_partitions::keep_records(const topic_partition& where,
+                                                        std::span<const record_chunk> poll, std::size_t processed) {
+  std::vector<kept_batch> out;
+  for (const record_chunk& chunk : poll) {
+    if (chunk.partition != where.partition) continue;
+    if (*chunk.topic != where.topic) continue;
     const std::size_t skipped = std::min(processed, chunk.count);
     processed -= skipped;
-    if (skipped < chunk.count) rest.emplace_back(chunk, memory_).content.skip(skipped);
+    if (skipped == chunk.count) continue;
+    kept_batch& kept = out.emplace_back(chunk, memory_);
+    kept.content.skip(skipped);
   }
-  failed.rest = std::move(rest);
-}
-
-void poll_in_hand::rewind(const topic_partition& where) {
-  const auto found = failures_.find(where);
-  const bool stays = found != failures_.end() && found->second.seek_version == engine_.standing_of(where).seek_version;
-  engine_.rewind(where);
-  if (stays) found->second.seek_version = engine_.standing_of(where).seek_version;
-}
-
-void poll_in_hand::note_letters() {
-  if (control_.take_written().empty()) return;
-  for (auto& [where, failed] : failures_) {
-    if (!failed.state.letter || !failed.state.letter->is_written) continue;
-    look_at_ = failed.state.retry_at = {};
-    const progress_mark end{std::get<0>(failed.which) + 1, std::get<1>(failed.which)};
-    if (failed.is_polled)
-      engine_.advance(where, failed.seek_version, {.received = end, .processed = end, .needs_commit = true});
-  }
-}
-
-std::vector<record_chunk> poll_in_hand::take_due() {
-  std::vector<record_chunk> out;
-  note_letters();
-  if (failures_.empty()) look_at_ = never;
-  if (std::exchange(has_taken_due_, false) || failures_.empty()) return out;
-  const steady_time now = after({});
-  const std::uint64_t choices = engine_.choices();
-  if (std::exchange(looked_at_choices_, choices) == choices && now < look_at_) return out;
-  look_at_ = never;
-  for (auto next = failures_.begin(); next != failures_.end();) {
-    auto& [where, failed] = *next;
-    if (going_.contains(where)) {
-      ++next;
-      continue;
-    }
-    const consumer_engine::standing standing = engine_.standing_of(where);
-    const bool is_moved = std::exchange(failed.seek_version, standing.seek_version) != standing.seek_version;
-    const bool is_due = failed.state.retry_at <= now;
-    is_due ? failed.state.waits.reset() : void(look_at_ = std::min(look_at_, failed.state.retry_at));
-    if ((is_due || is_moved) && std::exchange(failed.suspends, false)) {
-      // Nothing is unprocessed any more after a seek, or if the topic was recreated.
-      const bool is_wanted = !failed.rest.empty() && standing.first_unprocessed != INT64_MAX &&
-                             engine_.change_since_poll(where) == consumer_engine::partition_change::none;
-      for (kept_batch& one : std::exchange(failed.rest, {})) {
-        if (is_wanted) out.push_back(std::move(one.content));
-      }
-      failed.is_polled = false;
-      if (!is_wanted) rewind(where);
-      engine_.set_suspended({where}, false);
-    }
-    // Only a processor's own aborts seek in its partitions.
-    next = is_moved && style_ != style::transactional ? failures_.erase(next) : std::next(next);
-  }
-  has_taken_due_ = !out.empty();
   return out;
+}
+
+void failed_partitions::rewind(const topic_partition& where) {
+  const auto found = failed_.find(where);
+  if (found == failed_.end()) return engine_.rewind(where);
+
+  // A rewind changes the seek version too, which take_due() must not mistake for a seek of the application.
+  std::uint64_t& seek_version = found->second.seek_version;
+  const bool was_current = seek_version == engine_.standing_of(where).seek_version;
+  engine_.rewind(where);
+  if (was_current) seek_version = engine_.standing_of(where).seek_version;
+}
+
+void failed_partitions::apply_written_letters() {
+  if (control_.take_acknowledged_letters().empty()) return;
+  for (auto& [where, failed] : failed_) {
+    if (!failed.waiting.has_acknowledged_letter()) continue;
+    failed.waiting.on_letter_written();
+    check_soon();
+    if (failed.suspended != suspension::polled) continue;
+    const progress_mark end{failed.record.offset + 1, failed.record.leader_epoch};
+    engine_.advance(where, failed.seek_version, {.received = end, .processed = end, .needs_commit = true});
+  }
+}
+
+std::vector<record_chunk> failed_partitions::take_due() {
+  apply_written_letters();
+  const bool must_poll = std::exchange(must_poll_next_, false);
+  if (failed_.empty()) {
+    next_check_ = never;
+    return {};
+  }
+  if (must_poll) return {};
+
+  const steady_time now = after({});
+  const std::uint64_t change_count = engine_.change_count();
+  if (change_count != checked_change_count_) check_soon();
+  if (now < next_check_) return {};
+  checked_change_count_ = change_count;
+  next_check_ = never;
+
+  std::vector<record_chunk> out;
+  for (auto next = failed_.begin(); next != failed_.end();) {
+    const auto current = next++;
+    if (revoked_.contains(current->first)) continue;
+    const bool is_valid = resume_if_due(current->first, current->second, now, out);
+    if (!is_valid) failed_.erase(current);
+  }
+  must_poll_next_ = !out.empty();
+  return out;
+}
+
+bool failed_partitions::resume_if_due(const topic_partition& where, failure& failed, steady_time now,
+                                      std::vector<record_chunk>& out) {
+  const consumer_engine::standing standing = engine_.standing_of(where);
+  const bool is_moved = failed.seek_version != standing.seek_version;
+  failed.seek_version = standing.seek_version;
+
+  const bool is_due = failed.waiting.next_step(now) != failed_record::step::wait;
+  if (is_due) {
+    failed.waiting.end_wait();
+  } else {
+    next_check_ = std::min(next_check_, failed.waiting.due_at());
+  }
+  if (is_due || is_moved) resume(where, failed, standing, out);
+
+  // A processor seeks when it aborts a transaction, which must not reset the record's attempts.
+  if (style_ == record_loop::style::transactional) return true;
+  return !is_moved;
+}
+
+void failed_partitions::resume(const topic_partition& where, failure& failed, const consumer_engine::standing& standing,
+                               std::vector<record_chunk>& out) {
+  if (failed.suspended == suspension::none) return;
+  failed.suspended = suspension::none;
+  std::vector<kept_batch> kept = std::exchange(failed.kept, {});
+
+  // After a seek, or if the topic was recreated, the engine has no unprocessed records, so the kept ones are outdated.
+  if (standing.first_unprocessed == INT64_MAX) kept.clear();
+  if (engine_.change_since_poll(where) != consumer_engine::partition_change::none) kept.clear();
+
+  if (kept.empty()) rewind(where);
+  for (kept_batch& one : kept) out.push_back(std::move(one.content));
+  engine_.set_suspended({where}, false);
+}
+
+void failed_partitions::suspend_revoked(const std::vector<topic_partition>& partitions) {
+  revoked_.insert(partitions.begin(), partitions.end());
+  engine_.set_suspended(partitions, true);
+}
+
+void failed_partitions::resume_revoked() {
+  // The application may have assigned some of them manually in the meantime, so they can still be read.
+  for (const topic_partition& where : std::exchange(revoked_, {})) {
+    check_soon();
+    const auto found = failed_.find(where);
+    const bool awaits_record = found != failed_.end() && found->second.suspended != suspension::none;
+    if (!awaits_record) engine_.set_suspended({where}, false);
+  }
 }
 
 }  // namespace kafka::client

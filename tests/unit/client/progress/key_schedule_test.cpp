@@ -65,7 +65,7 @@ TEST_CASE("the partitions take turns, however many records one of them has") {
   for (std::int64_t offset = 0; offset < 100; ++offset)
     (void)schedule.add(backlog, offset, 0, static_cast<std::uint64_t>(offset), 1);
   const auto late = schedule.add(quiet, 0, 0, 100, 1);
-  CHECK(schedule.line_of(schedule.take()) == backlog);
+  CHECK(schedule.queue_of(schedule.take()) == backlog);
   CHECK(schedule.take() == late);
   CHECK(schedule.ready() == 99);
 }
@@ -149,13 +149,13 @@ TEST_CASE("a failed record blocks its key and the position until it is retried o
   REQUIRE(schedule.fail(failed));
   CHECK(schedule.ready() == 0);
   CHECK(schedule.position_of(one).offset == 0);
-  schedule.give_up(failed);
+  schedule.finish_failed(failed);
   CHECK(schedule.position_of(one).offset == 1);
   REQUIRE(schedule.take() == later);
   std::vector<key_schedule::ticket> dropped;
   schedule.close(one, dropped);
   CHECK_FALSE(schedule.fail(later));
-  CHECK(schedule.in_hand() == 0);
+  CHECK(schedule.taken() == 0);
 }
 
 TEST_CASE("a thread may take several records with one key, and those it does not start keep their place") {
@@ -251,7 +251,7 @@ TEST_CASE("a line whose leader epochs fall names no handled ranges across that p
 class plain_model {
  public:
   struct record {
-    key_schedule::line of = 0;
+    key_schedule::queue_id of = 0;
     std::int64_t offset = 0;
     std::uint64_t key = 0;
     bool in_hand = false;
@@ -259,7 +259,7 @@ class plain_model {
   };
 
   /// Of any line if `of` is `none`.
-  [[nodiscard]] std::optional<std::size_t> next(key_schedule::line of) const {
+  [[nodiscard]] std::optional<std::size_t> next(key_schedule::queue_id of) const {
     std::set<std::uint64_t> busy;
     for (std::size_t index = 0; index < records.size(); ++index) {
       const record& one = records[index];
@@ -275,7 +275,7 @@ class plain_model {
     }
     return std::nullopt;
   }
-  [[nodiscard]] std::int64_t position(key_schedule::line of, std::int64_t end) const {
+  [[nodiscard]] std::int64_t position(key_schedule::queue_id of, std::int64_t end) const {
     for (const record& one : records) {
       if (one.of == of && !one.handled) return one.offset;
     }
@@ -295,7 +295,7 @@ TEST_CASE("keys keep their order and only processed records count as processed, 
     plain_model model;
     std::map<key_schedule::ticket, std::size_t> tickets;
     std::vector<std::vector<key_schedule::ticket>> hands;  // each of one thread, which handles one after the other
-    std::map<key_schedule::line, std::int64_t> ends;
+    std::map<key_schedule::queue_id, std::int64_t> ends;
     for (int count = 0; count < 3; ++count) ends[schedule.open(0, -1)] = 0;
     for (int step = 0; step < 400; ++step) {
       const std::uint64_t what = random.below(100);
@@ -308,7 +308,7 @@ TEST_CASE("keys keep their order and only processed records count as processed, 
         to->second = offset + 1;
       } else if (what < 70) {
         const key_schedule::ticket got = schedule.take();
-        const auto expected = model.next(got == none ? none : schedule.line_of(got));
+        const auto expected = model.next(got == none ? none : schedule.queue_of(got));
         REQUIRE((got != none) == expected.has_value());
         if (got == none) continue;
         REQUIRE(tickets.at(got) == *expected);
@@ -346,7 +346,7 @@ TEST_CASE("keys keep their order and only processed records count as processed, 
         if (hand.empty()) hands.erase(hands.begin() + static_cast<std::ptrdiff_t>(index));
       } else if (what == 99) {
         // The partition goes, and comes again later.
-        const key_schedule::line going = ends.begin()->first;
+        const key_schedule::queue_id going = ends.begin()->first;
         std::vector<key_schedule::ticket> dropped;
         schedule.close(going, dropped);
         for (const key_schedule::ticket one : dropped) model.records[tickets.at(one)].handled = true;

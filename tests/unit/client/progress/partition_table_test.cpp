@@ -22,14 +22,14 @@ struct table_of_member {
   /// A poll returns the records [from, to) of the first partition.
   void poll(std::int64_t from, std::int64_t to, std::int32_t epoch = 0) {
     table.on_read(*table.find(first), {from, epoch});
-    table.move_through(*table.find(first), result_of(first, 99), {to, epoch});
+    table.advance_position(*table.find(first), result_of(first, 99), {to, epoch});
     table.mark_received();
   }
   /// The leader responds to a fetch from this offset.
   void fetch(const topic_partition& where, std::int64_t offset) {
     fetched result = result_of(where, 99);
     result.from_offset = result.next_offset = offset;
-    REQUIRE_FALSE(table.learn(*table.find(where), result));
+    REQUIRE_FALSE(table.on_fetched(*table.find(where), result));
   }
   std::int64_t processed() const { return table.processed({first}).at(first).offset; }
 
@@ -52,14 +52,14 @@ TEST_CASE_METHOD(table_of_member, "an offset counts as acknowledged only by its 
   table.on_committed({{second, {3}}}, 2);
   table.on_committed(both, 1);  // it has waited for a retry of the other partition
   CHECK(table.unacknowledged_offsets(now) == partition_table::positions{{second, {8}}});
-  CHECK(table.begin()->second.is_settled);
+  CHECK_FALSE(table.begin()->second.is_dirty);
 
   SECTION("a loss") {
     table.mark_lost({first});
   }
   SECTION("a failover") {
     table.failover().enter_cluster(1, {});
-    for (auto& [where, one] : table) (void)table.carry_over(where, one, true);
+    for (auto& [where, one] : table) (void)table.restart_after_failover(where, one, true);
   }
   SECTION("another topic id") {
     fetched result = result_of(first, 99);
@@ -87,14 +87,14 @@ TEST_CASE_METHOD(table_of_member, "a group takes back only the partitions that i
   table.add(first, {7, -1, {}, {}}, 1);
   CHECK_FALSE(table.begin_assignment());
   CHECK_FALSE(table.unsubscribe());
-  CHECK(table.part_from_group() == std::vector{first});
+  CHECK(table.detach_from_group() == std::vector{first});
 
   REQUIRE(table.begin_assignment());
   table.assign(second, position::at(0));
   table.mark_lost({first, second});
   CHECK(table.change_since_poll(second) != partition_table::partition_change::lost);
   std::vector going{first, second};
-  CHECK(table.take_going(going) == std::vector{first});  // the listener still hears of it
+  CHECK(table.begin_revocation(going) == std::vector{first});  // the listener still hears of it
   CHECK(going.empty());
 }
 
@@ -103,7 +103,7 @@ TEST_CASE_METHOD(table_of_member, "positions of a poll are processed when the ne
   assigned_partition& one = table.add(first, {7, -1, {}, {}}, 1);
   one.log.end_offset = 20;
   table.on_read(one, {7, 0});
-  table.move_through(one, result_of(first, 20), {12, 0});
+  table.advance_position(one, result_of(first, 20), {12, 0});
   CHECK(table.offsets_of({first}, progress_stage::received).at(first).offset == 7);
   table.mark_received();
   CHECK(table.offsets_of({first}, progress_stage::received).at(first).offset == 12);
@@ -136,12 +136,12 @@ TEST_CASE_METHOD(table_of_member, "the end of a partition is reported once, howe
   config.on_partition_end = [](const topic_partition&, std::int64_t) {};
   REQUIRE(table.subscribe({"t"}));
   assigned_partition& one = table.add(first, {7, -1, {}, {}}, 1);
-  REQUIRE_FALSE(table.learn(one, result_of(first, 20)));
+  REQUIRE_FALSE(table.on_fetched(one, result_of(first, 20)));
   REQUIRE(table.take_new_ends().empty());
 
   SECTION("by records, when they are processed") {
     table.on_read(one, {7, 0});
-    table.move_through(one, result_of(first, 20), {20, 0});
+    table.advance_position(one, result_of(first, 20), {20, 0});
     table.mark_received();
     CHECK(table.take_new_ends().empty());
     table.mark_processed();
@@ -151,9 +151,9 @@ TEST_CASE_METHOD(table_of_member, "the end of a partition is reported once, howe
     fetched markers = result_of(first, 20);
     for (const std::int64_t next : {19, 20}) {
       markers.next_offset = next;
-      CHECK(table.pass(one, markers) == (next == 20));
+      CHECK(table.skip_empty_result(one, markers) == (next == 20));
     }
-    CHECK_FALSE(table.pass(table.add(second, {0}, 2), result_of(second, 5)));
+    CHECK_FALSE(table.skip_empty_result(table.add(second, {0}, 2), result_of(second, 5)));
     CHECK(table.has_notices());
     CHECK(table.take_new_ends() == ends{{first, 20}});
   }
@@ -162,12 +162,12 @@ TEST_CASE_METHOD(table_of_member, "the end of a partition is reported once, howe
     CHECK(table.take_new_ends() == ends{{first, 20}});
   }
   SECTION("by a log that became shorter") {
-    REQUIRE_FALSE(table.learn(one, result_of(first, 7)));
+    REQUIRE_FALSE(table.on_fetched(one, result_of(first, 7)));
     CHECK(table.take_new_ends() == ends{{first, 7}});
   }
   SECTION("but not if the log has grown since") {
     table.seek(first, position::at(20), nullptr);
-    REQUIRE_FALSE(table.learn(one, result_of(first, 21)));
+    REQUIRE_FALSE(table.on_fetched(one, result_of(first, 21)));
   }
   SECTION("but not if the partition was revoked since") {
     table.seek(first, position::at(20), nullptr);
@@ -256,17 +256,17 @@ TEST_CASE_METHOD(table_of_member, "automatic commits leave out positions that ar
   table.add(second, {}, 2);
   fetch(second, 4);
   CHECK(table.processed(table.all()).empty());
-  table.end_turn();
+  table.confirm_positions();
   CHECK(table.processed({first}).empty());
   CHECK(table.processed({second}).size() == 1);
   CHECK(table.processed({second}, true).empty());
   fetch(first, 7);
   CHECK(table.processed({first}, true).size() == 1);
-  table.note_choice(*table.seek(first, position::at(2), nullptr));
+  table.mark_provisional(*table.seek(first, position::at(2), nullptr));
   CHECK(table.take_uncommitted(true).empty());
-  table.end_turn();
+  table.confirm_positions();
   CHECK(table.take_uncommitted(true).size() == 1);
-  table.note_choice(*table.seek(first, position::oldest(), nullptr));
+  table.mark_provisional(*table.seek(first, position::oldest(), nullptr));
   CHECK(table.take_uncommitted().empty());
   fetch(first, 0);
   CHECK(table.take_uncommitted().size() == 1);
@@ -283,7 +283,7 @@ TEST_CASE_METHOD(table_of_member, "a first position is committed once, unless it
   event == "loss" ? table.mark_lost({first}) : (void)table.on_commit_requested({{first, {9}}});
   fetch(first, 4);
   CHECK(table.take_first_positions(true).empty());
-  table.end_turn();
+  table.confirm_positions();
   CHECK(table.take_first_positions(true).empty() == (event == "commit" || event == "loss"));
   table.begin_loop();
   CHECK(table.take_first_positions(true).empty());
@@ -307,31 +307,31 @@ TEST_CASE_METHOD(table_of_member, "after a failover, seeks to old offsets are ig
   table.assign(second, position::newest());
   assigned_partition& one = *table.find(first);
   table.failover().enter_cluster(1, error(client_errc::log_truncated));
-  CHECK_FALSE(table.carry_over(second, *table.find(second), false));
-  CHECK(table.carry_over(first, one, false).value().from == position::oldest());
+  CHECK_FALSE(table.restart_after_failover(second, *table.find(second), false));
+  CHECK(table.restart_after_failover(first, one, false).value().from == position::oldest());
   CHECK(table.take_moves().empty());
-  CHECK(table.admits_seek(first, one, position::oldest()));
+  CHECK(table.accept_seek(first, one, position::oldest()));
   table.on_looked_up({{first, {1}}});
-  CHECK_FALSE(table.admits_seek(first, one, position::at(5)));
+  CHECK_FALSE(table.accept_seek(first, one, position::at(5)));
   fetch(first, 2);
-  CHECK_FALSE(table.admits_seek(first, one, position::at(6)));
+  CHECK_FALSE(table.accept_seek(first, one, position::at(6)));
   const auto moves = table.take_moves();
   REQUIRE(moves.size() == 1);
   CHECK(std::pair(moves[0].from, moves[0].to) == std::pair<std::int64_t, std::int64_t>(5, 2));
-  CHECK(table.admits_seek(first, one, position::at(5)));
+  CHECK(table.accept_seek(first, one, position::at(5)));
 }
 
 TEST_CASE_METHOD(table_of_member, "after a failover, a member may seek to an offset that it queried before rejoining") {
   assigned_partition& before = table.add(first, {7}, 1);
   table.failover().enter_cluster(1, error(client_errc::log_truncated));
-  CHECK_FALSE(table.carry_over(first, before, true));
+  CHECK_FALSE(table.restart_after_failover(first, before, true));
   table.remove({first});
   table.on_looked_up({{first, {3}}});
   assigned_partition& one = table.add(first, {.offset = 7, .cluster = 1}, 2);
   CHECK_FALSE(table.has_moves());
-  CHECK_FALSE(table.admits_seek(first, one, position::at(5)));
+  CHECK_FALSE(table.accept_seek(first, one, position::at(5)));
   CHECK(table.has_moves());
-  CHECK(table.admits_seek(first, one, position::at(3)));
+  CHECK(table.accept_seek(first, one, position::at(3)));
 }
 
 TEST_CASE_METHOD(table_of_member, "records are repeated only after the latest commit has lost its processed ranges") {
@@ -344,10 +344,10 @@ TEST_CASE_METHOD(table_of_member, "records are repeated only after the latest co
   table.seek(first, position::at(0), nullptr);
   table.end_removal(first);  // of an earlier assignment
   partition_table::positions removals;
-  REQUIRE_FALSE(table.admits(first, one, true, removals));
+  REQUIRE_FALSE(table.prepare_read(first, one, true, removals));
   CHECK(removals.at(first) == group::stored_offset{9, 0, metadata == "user" ? "user" : ""});
   table.end_removal(first);
-  CHECK(table.admits(first, one, false, removals));
+  CHECK(table.prepare_read(first, one, false, removals));
 }
 
 TEST_CASE_METHOD(table_of_member, "after a failover, an assignment uses the group's offset only if it did before") {
@@ -356,7 +356,7 @@ TEST_CASE_METHOD(table_of_member, "after a failover, an assignment uses the grou
   table.assign(first, position::at(1));
   GENERATE(false, true) ? (void)table.assign(first, from) : (void)table.seek(first, from, nullptr);
   table.assign(first, position::at(2));
-  const auto start = table.carry_over(first, *table.seek(first, position::at(3), nullptr), false);
+  const auto start = table.restart_after_failover(first, *table.seek(first, position::at(3), nullptr), false);
   CHECK(start.value().from.is_stored() == (from.is_stored() || from == position::at(7)));
 }
 
@@ -366,8 +366,8 @@ TEST_CASE_METHOD(table_of_member, "an assignment commits its first position only
   table.assign(first, from);
   fetched result = result_of(first, 9);
   result.is_stored = GENERATE(false, true);
-  REQUIRE_FALSE(table.learn(*table.find(first), result));
-  table.end_turn();
+  REQUIRE_FALSE(table.on_fetched(*table.find(first), result));
+  table.confirm_positions();
   const bool would_skip = from.is_stored() && !result.is_stored && config.offset_reset == offset_reset::latest;
   CHECK(table.take_first_positions(true).contains(first) == would_skip);
 }
@@ -377,10 +377,10 @@ TEST_CASE_METHOD(table_of_member,
   assigned_partition& one = table.add(first, {0}, 1);
   fetched empty = result_of(first, 20);
   empty.next_offset = 2;
-  CHECK_FALSE(table.pass(one, empty));
+  CHECK_FALSE(table.skip_empty_result(one, empty));
   empty.from_offset = empty.next_offset = 5;
   empty.moved_by = error(broker_errc::offset_out_of_range);
-  CHECK(table.pass(one, empty));
+  CHECK(table.skip_empty_result(one, empty));
   CHECK(one.log.has_passed_offsets);
 }
 
@@ -389,7 +389,7 @@ TEST_CASE_METHOD(table_of_member, "an open commit delays a poll only if it has p
   const std::string metadata = GENERATE("asio-kafka:x", "user");
   table.on_commit_requested({{first, {9, 0, metadata}}});
   partition_table::positions removals;
-  CHECK(table.admits(first, one, false, removals) == (metadata == "user"));
+  CHECK(table.prepare_read(first, one, false, removals) == (metadata == "user"));
 }
 
 TEST_CASE_METHOD(table_of_member, "a loop that goes back without processed ranges no longer commits inherited ones") {

@@ -114,5 +114,29 @@ TEST_CASE("unrelated commit metadata is never parsed as stored progress") {
   }
 }
 
+TEST_CASE("ranges are extended by the part of earlier ones that reading has not reached") {
+  const processed_ranges earlier{{{2, 5}, {8, 12}, {20, 30}}, 3};
+  const auto extended = [&](processed_ranges own, std::int64_t from) {
+    own.extend(earlier, from);
+    return own;
+  };
+  CHECK(extended({{}, 2}, 10) == processed_ranges{{{10, 12}, {20, 30}}, 3});
+  CHECK(extended({{{6, 10}}, 3}, 10) == processed_ranges{{{6, 12}, {20, 30}}, 3});
+  CHECK(extended({{{6, 9}}, 3}, 12) == processed_ranges{{{6, 9}, {20, 30}}, 3});
+  // Reading has passed them, or has reached a newer epoch, which has replaced their records.
+  CHECK(extended({{{6, 9}}, 2}, 30) == processed_ranges{{{6, 9}}, 2});
+  CHECK(extended({{{6, 9}}, 4}, 10) == processed_ranges{{{6, 9}}, 4});
+}
+
+TEST_CASE("the text leaves out the ranges before its offset") {
+  const processed_ranges all{{{900, 950}, {990, 1000}, {1005, 1010}}, 3};
+  CHECK(read_handled(text_of(all, somewhere), somewhere) == processed_ranges{{{1005, 1010}}, 3});
+}
+
+TEST_CASE("a few ranges, or none, can be stored however many offsets they span") {
+  CHECK(can_store(0, INT64_MAX));
+  CHECK(can_store(ranges_always_stored, INT64_MAX));
+}
+
 }  // namespace
 }  // namespace kafka::client

@@ -53,10 +53,10 @@ TEST_CASE_METHOD(filtered_partition, "ranges apply across a change of leader if 
   skip_filter filter = filter_of({{{11, 20}}, 3});
   REQUIRE(filter.check(set_of(10, {}), "g") == skip_verdict::accepted);
   REQUIRE(filter.check(set_of(10, {2, 2, 3, 4}), "g") == skip_verdict::accepted);
-  CHECK_FALSE(filter.skips(10, 2, "a"));
-  CHECK(filter.skips(11, 2, "b"));
-  CHECK(filter.skips(12, 3, "c"));
-  CHECK_FALSE(filter.skips(13, 4, "d"));
+  CHECK_FALSE(filter.try_skip(10, 2, "a"));
+  CHECK(filter.try_skip(11, 2, "b"));
+  CHECK(filter.try_skip(12, 3, "c"));
+  CHECK_FALSE(filter.try_skip(13, 4, "d"));
 }
 
 TEST_CASE_METHOD(filtered_partition, "ranges need the leader's confirmation for each set until one has their epoch") {
@@ -133,16 +133,16 @@ TEST_CASE_METHOD(
   skip_filter filter(test::version_1_text({{{11, 20}}, 3}, at(10)), 10);
   REQUIRE(filter.check(set_of(10, {3}), "g") == skip_verdict::accepted);
   for (int pass = 0; pass < 2; ++pass) {
-    CHECK_FALSE(filter.skips(10, 3, "a"));
-    CHECK(filter.skips(11, 3, "b"));
-    CHECK(filter.skips(13, 3, "b"));
-    CHECK_FALSE(filter.skips(14, 3, "a"));
-    CHECK(filter.skips(15, 3, "c"));
+    CHECK_FALSE(filter.try_skip(10, 3, "a"));
+    CHECK(filter.try_skip(11, 3, "b"));
+    CHECK(filter.try_skip(13, 3, "b"));
+    CHECK_FALSE(filter.try_skip(14, 3, "a"));
+    CHECK(filter.try_skip(15, 3, "c"));
     CHECK(read_handled(filter.metadata_for(at(11)), at(11)) == processed_ranges{{{11, 14}, {15, 16}}, 3});
     filter.resume(filter.handled(), 10);
   }
-  CHECK(filter.skips(16, 3, "c"));
-  CHECK_FALSE(filter.skips(17, 3, "a"));
+  CHECK(filter.try_skip(16, 3, "c"));
+  CHECK_FALSE(filter.try_skip(17, 3, "a"));
 }
 
 TEST_CASE_METHOD(filtered_partition, "a failed fetch does not end the filter") {

@@ -20,7 +20,7 @@ TEST_CASE("each claimed record is either started by its thread or taken back, ne
   std::vector<int> returned(rounds * size);
   std::atomic<bool> over = false;
   const auto look = [&] {  // with the lock
-    taken.report([&](key_schedule::ticket one) { ++reported[one]; });
+    taken.collect_finished([&](key_schedule::ticket one) { ++reported[one]; });
     taken.take_back([&](key_schedule::ticket one) { ++returned[one]; });
   };
   std::thread other([&] {
@@ -35,9 +35,9 @@ TEST_CASE("each claimed record is either started by its thread or taken back, ne
       look();
       taken.clear();
       for (key_schedule::ticket index = 0; index < size; ++index) taken.add({round * size + index, {}});
-      taken.open();
+      taken.publish();
     }
-    while (const claimed_records::entry* const next = taken.begin_next()) {
+    while (const claimed_records::entry* const next = taken.start_next()) {
       ++handled[next->ticket];
       taken.finish();
     }
