@@ -26,7 +26,7 @@ endforeach()
 # These cache their results per file.
 tidy_check(clang_format ${python} "${here}/tidy.py" clang_format)
 set_tests_properties(tidy/clang_format PROPERTIES SKIP_REGULAR_EXPRESSION "the formatting is unchecked")
-foreach(kind IN ITEMS cpp python shell)
+foreach(kind IN ITEMS cpp commas python shell)
   tidy_check(lint_${kind} ${python} "${here}/lint.py" --build "${CMAKE_BINARY_DIR}" --only ${kind})
 endforeach()
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Runs the linters on files that were added to the project since they came: clang-tidy, ruff and mypy, shellcheck.
+A second run of clang-tidy rejects comma operators in the loops, in the code beneath them, and in files added after 0.12.0.
 
 A file that has passed is checked again only if it, a file that it includes, its options or the linter have changed.
 clang-tidy also skips the files that are as in the commit $KAFKA_LINT_BASE, unless its configuration has changed.
@@ -30,6 +31,9 @@ CPP = (".cpp", ".hpp")
 COMPILED_ELSEWHERE = re.compile(r"_windows\.cpp$|/windows_\w+\.hpp$|^bench/typed/avro_cpp\.cpp$")
 # How many sources are checked as one unit, at most. This limits memory, and the work that an unforeseen clash wastes.
 TOGETHER = 70
+# No comma operator joins statements in these folders, and in files that are new since this commit.
+WITHOUT_COMMAS = ("src/client/loops/", "src/client/progress/", "src/client/share/")
+COMMAS_SINCE = "5d775f3a"
 # Each program defines one of these, so they are renamed.
 ENTRY_POINTS = ("main", "LLVMFuzzerTestOneInput")
 # A name that is declared at namespace scope, where clang-format does not indent.
@@ -79,12 +83,12 @@ def files_added(root: Path, since: str) -> list[str] | None:
     return [name for name in added if name not in exempt and (root / name).is_file()]
 
 
-def without_unchanged(root: Path, names: list[str], base: str) -> list[str]:
+def without_unchanged(root: Path, names: list[str], base: str, config: str) -> list[str]:
     """All of them if git does not know that commit."""
     commands = (["diff", "-z", "--name-only", base, "--"], ["ls-files", "-z", "--others", "--exclude-standard"])
     done = [subprocess.run(["git", "-C", str(root), *words], capture_output=True, text=True) for words in commands]
     changed = {name for each in done for name in each.stdout.split("\0")}
-    if any(each.returncode != 0 for each in done) or ".clang-tidy" in changed:
+    if any(each.returncode != 0 for each in done) or config in changed:
         return names
     return [name for name in names if name in changed]
 
@@ -248,12 +252,12 @@ def split_at_errors(root: Path, sources: list[str], output: str) -> tuple[list[s
     return [source for source in sources if source in broken], [source for source in sources if source not in broken]
 
 
-def lint_cpp(root: Path, names: list[str], build: Build) -> bool:
+def lint_cpp(root: Path, names: list[str], build: Build, config: str = ".clang-tidy") -> bool:
     wanted = [name for name in names if name.endswith(CPP) and not COMPILED_ELSEWHERE.search(name)]
     # opentelemetry-cpp is optional.
     wanted = [name for name in wanted if "/opentelemetry" not in name or name in build.commands]
     if base := os.environ.get("KAFKA_LINT_BASE"):
-        wanted = without_unchanged(root, wanted, base)
+        wanted = without_unchanged(root, wanted, base, config)
     if not wanted:
         return True
     tidy = program("clang-tidy")
@@ -265,7 +269,7 @@ def lint_cpp(root: Path, names: list[str], build: Build) -> bool:
     def entry_of(source: str) -> Path:
         parts = build.parts_of(source)
         words = [*tools, *build.options_of(source), *sorted(parts.intersection(wanted))]
-        return results.entry(words, [*parts, ".clang-tidy", __file__])
+        return results.entry(words, [*parts, config, __file__])
 
     entries = {source: entry_of(source) for source in build.sources_for(wanted)}
 
@@ -278,7 +282,7 @@ def lint_cpp(root: Path, names: list[str], build: Build) -> bool:
             # A local name of one source may be another's, and the result must not depend on which sources are cached.
             merged = ["-Wno-shadow", "-Wno-return-type", "-ferror-limit=0"]
             options = dict.fromkeys(word for source in sources for word in build.options_of(source))
-            words = [tidy, "--quiet", f"--config-file={root / '.clang-tidy'}", "--header-filter=.*",
+            words = [tidy, "--quiet", "--experimental-custom-checks", f"--config-file={root / config}", "--header-filter=.*",
                      f"--line-filter={shown}", unit.name, "--", *options, *merged]
             done = subprocess.run(words, cwd=root, env=HUGE_PAGES | os.environ, capture_output=True, text=True)
         if len(sources) > 1 and "[clang-diagnostic-error]" in done.stdout:  # perhaps a name that two of them have
@@ -295,6 +299,16 @@ def lint_cpp(root: Path, names: list[str], build: Build) -> bool:
         outcomes = list(pool.map(check, build.units_of([source for source, entry in entries.items() if not entry.exists()])))
     print("".join(dict.fromkeys(text for _, text in outcomes)), end="")
     return all(right for right, _ in outcomes)
+
+
+def files_without_commas(root: Path, since: str) -> list[str]:
+    """Those of the folders include files that the other linters leave out."""
+    in_folders = [name for name in Tree(root).files(*CPP) if name.startswith(WITHOUT_COMMAS)]
+    return sorted({*in_folders, *(files_added(root, since) or [])})
+
+
+def lint_commas(root: Path, names: list[str], build: Build) -> bool:
+    return lint_cpp(root, names, build, "tests/tidy/commas.yaml")
 
 
 def passes(root: Path, command: list[str], reads: list[str], environment: dict[str, str] | None = None) -> bool:
@@ -326,23 +340,26 @@ def lint_shell(root: Path, names: list[str], _build: Build) -> bool:
 
 
 def main() -> int:
-    linters = {"cpp": lint_cpp, "python": lint_python, "shell": lint_shell}
+    linters = {"cpp": lint_cpp, "commas": lint_commas, "python": lint_python, "shell": lint_shell}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--root", type=Path, default=Path(__file__).resolve().parents[2])
     parser.add_argument("--since", metavar="COMMIT", default="f418980", help="the last one before the linters came")
+    parser.add_argument("--commas-since", metavar="COMMIT", default=COMMAS_SINCE, help="the same for the rule against commas")
     parser.add_argument("--build", type=Path, metavar="FOLDER", help="a configured build; build/release unless given")
     parser.add_argument("--only", choices=linters)
     parser.add_argument("files", nargs="*", metavar="FILE")
     arguments = parser.parse_args()
     root = arguments.root.resolve()
-    names: list[str] | None = [Path(name).resolve().relative_to(root).as_posix() for name in arguments.files]
-    names = names or files_added(root, arguments.since)
+    given = [Path(name).resolve().relative_to(root).as_posix() for name in arguments.files]
+    names = given or files_added(root, arguments.since)
     if names is None:
         print(f"skipped: {arguments.since} is not in git's history here; in a shallow clone: git fetch --unshallow")
         return SKIPPED
     build = Build(root, (arguments.build or root / "build/release").resolve())
+    files = dict.fromkeys(linters, names)
+    files["commas"] = [name for name in files_without_commas(root, arguments.commas_since) if name in given or not given]
     try:
-        results = [lint(root, names, build) for kind, lint in linters.items() if arguments.only in (None, kind)]
+        results = [lint(root, files[kind], build) for kind, lint in linters.items() if arguments.only in (None, kind)]
     except Unavailable as why:
         print(f"lint.py: {why}", file=sys.stderr)
         return 1

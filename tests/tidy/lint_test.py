@@ -23,6 +23,16 @@ inline std::string twice(std::string a) {
   return a + b;
 }
 """
+# Each line that ends with "joined" breaks the rule.
+COMMAS = """void f(int = 0, int = 0);
+bool in_return() { return f(), false; }  // joined
+void in_statement(int& a, int& b) { a = 1, b = 2; }  // joined
+void in_body(int a) { for (; a < 3; ++a) f(), f(); }  // joined
+template <class T> bool in_template(T t) { return t.f(), true; }  // joined
+void in_header(int a, int b) { for (a = 0, b = 0; a < 3; ++a, ++b, f()) f(a, b); }
+template <class... T> void in_fold(T... t) { (f(t), ...); }
+void others() { int a = 0, b = 0; in_fold(a, b, 3); [](auto... t) { (f(t), ...); }(a, b); }
+"""
 
 
 class Lint(unittest.TestCase):
@@ -32,7 +42,7 @@ class Lint(unittest.TestCase):
         self.root = Path(folder.name)
         self.cache = self.root / "build/cache"
         self.enterContext(mock.patch.dict(os.environ, KAFKA_LINT_CACHE=str(self.cache), KAFKA_LINT_BASE=""))
-        for name in (".clang-tidy", "ruff.toml"):
+        for name in (".clang-tidy", "ruff.toml", "tests/tidy/commas.yaml"):
             self.write(name, (ROOT / name).read_text())
         self.write("src/old.cpp", USED_AFTER_MOVE)
         self.write("scripts/old", "#!/bin/bash\ncd $1\n")
@@ -190,6 +200,26 @@ class Lint(unittest.TestCase):
         self.assertEqual(code, 1, text)
         self.assertIn("modernize-use-nullptr", text)
         self.assertNotIn("new.hpp", text)
+
+    def test_a_comma_operator_is_rejected_except_in_folds_and_for_headers(self):
+        self.write("src/new.cpp", COMMAS)
+        self.compiled("src/new.cpp")
+        code, text = self.lint("--only", "commas", "--commas-since", self.since)
+        self.assertEqual(code, 1, text)
+        joined = [str(number) for number, line in enumerate(COMMAS.splitlines(), 1) if line.endswith("joined")]
+        self.assertEqual(re.findall(r"new\.cpp:(\d+):\d+: error", text), joined, text)
+
+    def test_old_files_may_keep_their_commas_except_in_the_loops(self):
+        sources = ("src/client/loops/a.cpp", "src/client/net/b.cpp")
+        for number, source in enumerate(sources):
+            self.write(source, f"void f();\nbool g{number}() {{ return f(), false; }}\n")
+        self.commit()
+        self.since = self.git("rev-parse", "HEAD").strip()
+        self.compiled(*sources)
+        code, text = self.lint("--commas-since", self.since)
+        self.assertEqual(code, 1, text)
+        self.assertIn("a.cpp:2", text)
+        self.assertNotIn("b.cpp", text)
 
     def test_sources_and_headers_for_windows_are_skipped(self):
         self.write("src/windows_calls.hpp", "#pragma once\n#include <windows.h>\n")
