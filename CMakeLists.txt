@@ -66,7 +66,7 @@ foreach(part IN ITEMS cli bench examples tests)
   endif()
 endforeach()
 if(KAFKA_BUILD_TESTS)
-  kafka_label_folders(slow examples tests/behaviour tests/contract tests/errors tests/examples tests/fleet tests/guest tests/package
+  kafka_label_folders(slow examples tests/contract tests/errors tests/examples tests/fleet tests/guest tests/package
     tests/random tests/rdkafka/finder tests/sim tests/unit/fake)
   kafka_label_folders(seeded tests/random tests/sim tests/sim/outages)
 endif()

@@ -3,7 +3,7 @@ add_compile_options(${kafka_test_options})
 file(GLOB unit_folders CONFIGURE_DEPENDS LIST_DIRECTORIES true RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" unit/*)
 set(folders support ${unit_folders} bench copy errors examples fake golden guarantees races random rdkafka sim fuzz tools)
 if(NOT KAFKA_SANITIZE)  # these ask about the release build, or about no build at all
-  list(APPEND folders behaviour chaos contract fleet guest integration readme tidy package)
+  list(APPEND folders chaos contract fleet guest integration readme tidy package)
 endif()
 if(KAFKA_SANITIZE MATCHES "thread")  # in what has one thread there is nothing to find
   set(folders support unit/base unit/cli unit/client unit/fake unit/net unit/system fake guarantees races random rdkafka)

@@ -10,7 +10,6 @@ kafka_add_test(simulations
     gssapi_sim_test.cpp
     login_sim_test.cpp
     outage_sim_test.cpp
-    parallel_sim_test.cpp
     producer_sim_test.cpp
     progress_metadata_test.cpp
     progress_producing_test.cpp

@@ -1,58 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Measures each row of bounds.txt, which describes the workloads and figures.
-#include <cstdlib>
-#include <fstream>
-#include <iostream>
+// Measures the requests, bytes and connections in bounds.txt, which describes the workloads and figures.
 #include <kafka/fake_cluster.hpp>
-#include <map>
-#include <sstream>
 
-#include "fake/costs/clients.hpp"
+#include "fake/costs/bounds.hpp"
 #include "fake/costs/socket_counts.hpp"
-#include "support/source_folder.hpp"
 
 namespace kafka::test {
 namespace {
-
-using namespace std::chrono_literals;
-using figures = std::map<std::string, std::int64_t>;
-
-constexpr int partitions = 6;
-
-struct workload {
-  std::string load;
-  std::string role;
-  std::string library;
-  std::string version;
-
-  friend bool operator==(const workload&, const workload&) = default;
-};
-
-figures bounds_of(const workload& wanted) {
-  std::ifstream table(source_folder() + "/tests/fake/costs/bounds.txt");
-  figures out;
-  for (std::string line; std::getline(table, line);) {
-    std::istringstream words(line);
-    workload row;
-    words >> row.load >> row.role >> row.library >> row.version;
-    for (std::string name; row == wanted && std::getline(words >> std::ws, name, '=');) words >> out[name];
-  }
-  return out;
-}
-
-/// VIRTUAL_TIME would end before a client's first periodic Metadata request.
-struct virtual_hour {
-  virtual_hour() {
-    const char* const seed = std::getenv("KAFKA_TEST_SEED");
-    world::enter(seed ? std::stoull(seed) : 1, world::threading::serial, std::chrono::nanoseconds(1h).count(),
-                 std::abort);
-    world::ensure_preemption();
-  }
-  ~virtual_hour() {
-    pass(1s);  // detached threads end
-    world::leave();
-  }
-};
 
 class measurement {
  public:
@@ -143,15 +97,9 @@ void check_costs(const std::string& load, const std::string& role) {
   const std::string library = GENERATE("c++", "rdkafka");
   const workload row{load, role, library, GENERATE("2.8", "3.9", "4.4")};
   const figures measured = role == "producer" ? measurement(row).of_producer() : measurement(row).of_consumer();
-  std::ostringstream line;
-  line << load << ' ' << role << ' ' << row.library << ' ' << row.version;
-  for (const auto& [name, value] : measured) line << ' ' << name << '=' << value;
-  if (std::getenv("KAFKA_TEST_PRINT_COSTS")) std::cout << line.str() << '\n';
-  INFO(line.str());
-  figures bounds = bounds_of(row);
+  check_bounds(row, measured);
   for (const auto& one : measured) {
     INFO(one.first);
-    CHECK(one.second <= bounds[one.first]);
     if (load != "idle") CHECK(one.second > 0);  // or the sockets are used through a function that is not replaced
   }
 }

@@ -190,7 +190,7 @@ class concurrent_reader : public async_reader {
     const auto handler = handler_for<asio::awaitable<void>, const record_view&>(
         setup_.app, [this](const record_view& record, const std::stop_token& stop) { return hand_over(record, stop); });
     async::consumer::run_options options{note_error};
-    set_concurrency(options);
+    options.concurrency = parallel_threads;
     error failure;
     await([&](const auto& finish) { client_.async_run(options, handler, failure, completion{finish}); });
     const std::exception_ptr thrown = std::exchange(thrown_, nullptr);
@@ -199,10 +199,6 @@ class concurrent_reader : public async_reader {
   }
 
  private:
-  /// The behaviour record also compiles this file with the headers of releases that have no concurrency.
-  static void set_concurrency(auto& options) {
-    if constexpr (requires { options.concurrency; }) options.concurrency = parallel_threads;
-  }
   [[nodiscard]] asio::any_io_executor executor() const override { return of_handler() ? *of_handler() : executor_; }
   /// The executor of the handler for which this thread works.
   static const asio::any_io_executor*& of_handler() {

@@ -86,13 +86,8 @@ template <class Result, class... Arguments>
     return function(arguments..., stop);
   };
   const auto plain = [with_token](Arguments... arguments) { return with_token(arguments..., {}); };
-// The behaviour record also compiles this file with the headers of releases that have no tokens.
-#if __has_include(<kafka/loop_handler.hpp>)
   using handler = loop_handler<Result, Arguments...>;
   return app.takes_token() ? handler(with_token) : handler(plain);
-#else
-  return std::function<Result(Arguments...)>(plain);
-#endif
 }
 
 struct reader_setup {

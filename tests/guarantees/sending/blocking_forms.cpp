@@ -53,11 +53,7 @@ std::unique_ptr<sender> send_detached(const producer_config& config, const outco
 std::unique_ptr<sender> send_several(const producer_config& config, const outcome_handler& report) {
   return std::make_unique<blocking_sender>(config, [report](auto& client, std::span<const message> records) {
     try {
-      // The behaviour record also compiles this file with the headers of releases that have no such overload.
-      if constexpr (requires { client.send(records, detached); })
-        client.send(records, detached);
-      else
-        client.send(records);
+      client.send(records, detached);
     } catch (const error& failure) {
       // The call does not say how many records it has accepted.
       for (const message& record : records) report(record.opaque, failure.with_outcome(write_outcome::unknown));
