@@ -418,7 +418,7 @@ class production {
   /// Reads the files ahead, so that an old record is refused before any other is sent.
   void preview(record_input& input) {
     bool has_record = false;
-    retention_.preview([&]() -> const message* {
+    const auto next = [&]() -> const message* {
       try {
         const message* record = input.next();
         has_record = true;
@@ -427,7 +427,8 @@ class production {
         if (!has_record) throw;
         return nullptr;  // the records before an invalid line are sent first
       }
-    });
+    };
+    retention_.preview(next, options_.partition);
     input.rewind();
   }
 

@@ -183,7 +183,11 @@ const message* record_input::next() {
 }
 
 bool record_input::can_rewind() const {
-  return bytes_total_ && std::ranges::find(names_, standard_input) == names_.end();
+  // On some systems, opening /dev/stdin or /dev/fd/N again does not start at the beginning.
+  const auto is_descriptor = [](const std::string& name) {
+    return name == standard_input || name.starts_with("/dev/");
+  };
+  return bytes_total_ && std::ranges::none_of(names_, is_descriptor);
 }
 
 void record_input::rewind() {

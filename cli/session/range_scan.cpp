@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/session/range_scan.hpp"
 
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -41,10 +42,12 @@ class span_scan {
     const std::vector<topic_partition> polled = visit(batch);
     for (const topic_partition& where : batch.empty() ? keys_of(open_) : polled) follow_position(where);
     if (failure && !is_transient(failure)) handle(failure);
+    // The errors of several partitions arrive in a row, and share one lookup.
+    if (!failure && !out_of_range_.empty()) skip_deleted();
     if (!finished_.empty()) reader_.pause(std::exchange(finished_, {}));
     if (!batch.empty() || is_finished()) return;
 
-    if (const error stalled = stall_of(reader_, timeout)) fail(stalled);
+    check_stalls(timeout);
     ++empty_polls_;
     if (empty_polls_ % polls_between_end_checks == 0) check_ends();
   }
@@ -123,21 +126,34 @@ class span_scan {
   void handle(const error& failure) {
     const std::optional<topic_partition>& where = failure.partition();
     if (where && !open_.contains(*where)) return;
-    const bool is_out_of_range = where && failure == client_errc::no_such_offset;
-    if (is_out_of_range && skip_deleted(*where)) return;
-    fail(failure);
+    if (where && failure == client_errc::no_such_offset) {
+      out_of_range_.insert_or_assign(*where, failure);
+    } else {
+      fail(failure);
+    }
   }
 
-  /// If the records at the reader's position were deleted, seeks to the log start offset. Returns whether it did.
-  bool skip_deleted(const topic_partition& where) {
-    const offset_bounds log = look_up_bounds(admin_, {where}).at(where);
-    if (log.failure) {
-      fail(log.failure.with_partition(where));
-      return true;
+  /// Seeks to the log start offset in the partitions whose records at the reader's position were deleted.
+  void skip_deleted() {
+    const std::map<topic_partition, error> failures = std::exchange(out_of_range_, {});
+    for (const auto& [where, log] : look_up_bounds(admin_, keys_of(failures), {}, {}, false)) {
+      if (!open_.contains(where)) continue;
+      if (log.bounds.failure) {
+        fail(log.bounds.failure.with_partition(where));
+      } else if (log.bounds.oldest > reader_.position_of(where).value_or(0)) {
+        reader_.seek(where, position::at(log.bounds.oldest));
+      } else {
+        fail(failures.at(where));
+      }
     }
-    if (log.oldest <= reader_.position_of(where).value_or(0)) return false;
-    reader_.seek(where, position::at(log.oldest));
-    return true;
+  }
+
+  void check_stalls(std::chrono::milliseconds timeout) {
+    for (const stall& one : reader_.metrics().stalls) {
+      if (one.lasts < timeout || !open_.contains(one.partition)) continue;
+      const error late(client_errc::timed_out, one.last_error.with_context(to_string(one.partition)).message());
+      fail(late.with_partition(one.partition));
+    }
   }
 
   /// A scan of a log that has become shorter than its span would never finish.
@@ -162,23 +178,21 @@ class span_scan {
   void fail(const error& failure) {
     if (!handlers_.on_failure) throw error(failure);
     handlers_.on_failure(failure);
-    for (const topic_partition& where : keys_of(open_)) {
-      if (concerns(failure, where)) finish(where);
-    }
-  }
-
-  static bool concerns(const error& failure, const topic_partition& where) {
     const std::optional<topic_partition>& named = failure.partition();
-    if (!named) return true;
     const bool is_about_topic =
         failure == broker_errc::topic_authorization_failed || failure == client_errc::topic_recreated;
-    return is_about_topic ? named->topic == where.topic : *named == where;
+    if (named && !is_about_topic) return finish(*named);
+    for (const topic_partition& where : keys_of(open_)) {
+      if (!named || named->topic == where.topic) finish(where);
+    }
   }
 
   consumer& reader_;
   admin_session& admin_;
   const scan_handlers& handlers_;
   open_spans open_;
+  /// The partitions whose position is outside their log, with the consumer's error.
+  std::map<topic_partition, error> out_of_range_;
   /// The partitions that are yet to be paused.
   std::vector<topic_partition> finished_;
   int empty_polls_ = 0;
@@ -204,12 +218,6 @@ void scan_spans(consumer& reader, admin_session& admin, const partition_spans& s
     if (interrupted) throw error(client_errc::closed);
     scan.poll(timeout);
   }
-}
-
-error stall_of(const consumer& reader, std::chrono::milliseconds timeout) {
-  const stall longest = longest_stall(reader.metrics().stalls, {});
-  if (longest.lasts < timeout) return {};
-  return {client_errc::timed_out, longest.last_error.message()};
 }
 
 bool is_transient(const error& failure) noexcept {

@@ -39,12 +39,9 @@ struct scan_handlers {
 
 /// Assigns the partitions to `reader`, and reads until its position has passed the end of each span. Records that are
 /// deleted meanwhile are skipped. A log that ends before its span is a failure (no_such_offset), and so is a partition
-/// that cannot be fetched for `timeout` (timed_out, without a partition). Throws client_errc::closed after a signal.
+/// that cannot be fetched for `timeout` (timed_out). Throws client_errc::closed after a signal.
 void scan_spans(consumer& reader, admin_session& admin, const partition_spans& spans, const scan_handlers& handlers,
                 std::chrono::milliseconds timeout, const interrupts& interrupted);
-
-/// Reports client_errc::timed_out if `reader` has been unable to fetch some partition for `timeout`.
-[[nodiscard]] error stall_of(const consumer& reader, std::chrono::milliseconds timeout);
 
 /// Whether this error may go away by itself, so that it is worth waiting or retrying.
 [[nodiscard]] bool is_transient(const error& failure) noexcept;

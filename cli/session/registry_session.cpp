@@ -18,10 +18,9 @@ registry_session::registry_session(const cluster_options& cluster, const registr
 bool registry_session::exists() {
   if (std::exchange(is_read_, true)) return client_.has_value();
   std::chrono::milliseconds timeout = cluster_.timeout;
-  if (needed_ == need::check) timeout = std::min<std::chrono::milliseconds>(timeout, std::chrono::seconds(2));
+  if (needed_ == need::check) timeout = std::min<std::chrono::milliseconds>(timeout, std::chrono::seconds(5));
   // As for brokers, one URL must fail early enough to try another. Commands decide when to ask again for a missing id.
   registry::config config{.api_timeout = timeout, .request_timeout = timeout * 2 / 5, .missing_id_ttl = {}};
-  if (needed_ == need::check) config.request_timeout = timeout * 3 / 4;
   if (needed_ == need::result)
     config.log = [](log_level, std::string_view line) { notice("kafka-cli: warning: " + std::string(line)); };
   load_options from{.texts = &cluster_.texts->by_path, .winning = overriding_properties(cluster_)};

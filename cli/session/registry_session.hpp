@@ -33,7 +33,7 @@ class registry_session {
   /// What the command needs the registry for.
   enum class need : std::uint8_t {
     result,
-    /// A precaution that the user can turn off, so calls fail within two seconds, and print no warnings.
+    /// A precaution that the user can turn off, so calls fail within five seconds, and print no warnings.
     check,
   };
 

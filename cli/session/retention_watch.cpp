@@ -22,18 +22,22 @@ retention_watch::retention_watch(const cluster_options& cluster, std::string top
       partitioner_(producer.partitioner),
       interrupted_(interrupted) {}
 
-void retention_watch::preview(const std::function<const message*()>& next) {
+void retention_watch::preview(const std::function<const message*()>& next, std::optional<std::int32_t> only) {
+  const message* record = next();
+  // Input without timestamps should cost no lookup.
+  if (!record || record->timestamp == -1) return;
   // The input may have no old record, and check() reports what is unknown. So this waits only briefly.
   cluster_options brief = cluster_;
-  if (brief.timeout_given) brief.timeout = std::min<std::chrono::milliseconds>(brief.timeout, std::chrono::seconds(3));
+  brief.timeout = std::min<std::chrono::milliseconds>(brief.timeout, std::chrono::seconds(3));
   admin_session admin(brief, interrupted_);
   if (find_topic(admin, 0) || kept_ms_ == INT64_MAX) return;
   const timestamp_ms now = wall_clock_now();
   retention_rule rule(topic_, partitions_, kept_ms_);
   (void)rule.look_up(admin, now);
-  while (rule.losing_count() > 0) {
-    const message* record = next();
-    if (!record) return;
+  const auto may_lose = [&] {
+    return only ? rule.outlook_of(*only) == retention_rule::outlook::lost : rule.losing_count() > 0;
+  };
+  for (; record && may_lose(); record = next()) {
     if (rule.is_recent(record->timestamp, now)) {
       const std::optional<std::int32_t> partition = partition_of(*record);
       if (!partition) return;  // it may protect any of the later records

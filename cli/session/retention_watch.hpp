@@ -33,7 +33,8 @@ class retention_watch {
 
   /// Throws refused_timestamp if a record of the input is certain to be refused. Call it before anything is sent.
   /// `next` returns the records in order, and then null. It is called only while a partition could lose a record.
-  void preview(const std::function<const message*()>& next);
+  /// `only` is the partition of all records, if they have the same one.
+  void preview(const std::function<const message*()>& next, std::optional<std::int32_t> only);
 
   /// Whether a record with this timestamp needs admit().
   [[nodiscard]] bool is_due(timestamp_ms timestamp) const {

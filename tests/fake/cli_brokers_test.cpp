@@ -357,6 +357,52 @@ TEST_CASE_METHOD(two_brokers, "consume -e fails if compaction stays ahead of it"
   CHECK_THAT(failure.message(), Catch::Matchers::Contains("keys of keyed:0 may be missing"));
 }
 
+TEST_CASE_METHOD(two_brokers, "groups lag --time looks up the starts of all shortened logs together") {
+  constexpr int partitions = 40;
+  cluster.create_topic("wide", partitions);
+  for (int each = 0; each < partitions; ++each) cluster.append("wide", each, {{.value = "a"}, {.value = "b"}});
+  run({"groups", "reset-offsets", "g", "-t", "wide", "--to-earliest", "--yes"});
+  run({"records", "delete", "wide", "--before", "1", "--yes"});
+  cluster.control(api_key::list_offsets, [this](fake_request& one) {
+    ++requests;
+    return one.pass();
+  });
+  CHECK(std::ranges::count(run({"groups", "lag", "g", "--time"}), '\n') == partitions);
+  CHECK_FALSE(failure);
+  CHECK(requests < partitions / 2);
+}
+
+TEST_CASE_METHOD(two_brokers, "groups lag --time reads on in the other partitions if one leader does not respond") {
+  constexpr int groups = 12;
+  cluster.append("t", 1, {{.value = "z"}});
+  for (int group = 0; group < groups; ++group) {
+    cluster.append("t", 0, {{.value = std::string(20'000, '.')}});
+    run({"groups", "reset-offsets", "g" + std::to_string(group), "-t", "t:0", "--to-offset", std::to_string(group + 3),
+         "--yes"});
+  }
+  run({"groups", "reset-offsets", "other", "-t", "t:1", "--to-earliest", "--yes"});
+  cluster.control(api_key::fetch, [](fake_request& one) {
+    return one.node() == 2 ? one.swallow() : one.delay(std::chrono::milliseconds(900));
+  });
+  const std::string printed = run({"groups", "lag", "--time", "--json", "--timeout", "2"});
+  CHECK(failure == client_errc::timed_out);
+  const std::size_t first_unknown = printed.find(R"("lag_seconds":null)");
+  CHECK(first_unknown > printed.find(R"("other")"));
+  CHECK(first_unknown != std::string::npos);
+}
+
+TEST_CASE_METHOD(two_brokers, "produce of a file without timestamps looks up no settings") {
+  cluster.control(api_key::describe_configs, [this](fake_request& one) {
+    ++requests;
+    return one.pass();
+  });
+  const scratch_folder folder;
+  run({"produce", "t", "--json", "-p", "1", "-q", folder.write("input", R"({"value":"d"})")});
+  CHECK_FALSE(failure);
+  CHECK(cluster.records("t", 1).size() == 1);
+  CHECK(requests == 0);
+}
+
 TEST_CASE_METHOD(two_brokers, "consume with automatic commits fails if its last commit does") {
   cluster.control(api_key::offset_commit, [](fake_request& one) { return one.swallow(); });
   CHECK(run({"consume", "t", "-e", "-X", "group.id=g"}) == "a\nb\nc\n");

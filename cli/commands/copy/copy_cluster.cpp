@@ -5,6 +5,7 @@
 #include <chrono>
 #include <utility>
 
+#include "cli/session/broker_watch.hpp"
 #include "cli/session/topic_offsets.hpp"
 
 namespace kafka::cli::copying {
@@ -96,14 +97,15 @@ void copy_cluster::scan(const partition_spans& spans, const record_visitor& visi
 void copy_cluster::scan_with(consumer& reader, const partition_spans& spans, const record_visitor& visit,
                              topic_failures* failed) {
   const auto on_failure = [this, failed](const error& failure) {
-    if (!failure.partition()) check(failure);
+    if (!failure.partition() || failure == client_errc::timed_out) check(failure);
     passes(failure, failure.partition()->topic, failed);
   };
   scan_spans(reader, admin, spans, {.on_record = visit, .on_failure = on_failure}, options.timeout, interrupted_);
 }
 
 void copy_cluster::check_stalls(const consumer& reader) const {
-  check(stall_of(reader, options.timeout));
+  const stall longest = longest_stall(reader.metrics().stalls, {});
+  if (longest.lasts >= options.timeout) check({client_errc::timed_out, longest.last_error.message()});
 }
 
 std::map<topic_partition, std::int64_t> copy_cluster::first_records(const partition_spans& spans,
