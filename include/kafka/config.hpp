@@ -341,7 +341,7 @@ struct consumer_config {
   /// else to return decompresses a batch itself if the executor has not started on it, so it never waits for a busy
   /// executor. An async_poll does wait.
   ///
-  /// For a share consumer, the executor only helps to decompress the batches of each response. Nothing waits for it.
+  /// For a share consumer, the executor helps with each response, which waits only for batches that it has begun.
   work_executor unpack_on = {};
   /// Where to continue when a position is outside the log: its records were deleted, or the offset never existed. Also
   /// where a group starts that has no committed offset.

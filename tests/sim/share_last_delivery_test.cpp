@@ -105,7 +105,7 @@ TEST_CASE("a member follows the group's limit within a minute, keeps it in an ou
   share_user user(world);
   const auto limit_after = [&](std::chrono::seconds time) {
     REQUIRE(user.poll(time).empty());
-    return user.machine.link().limit.known();
+    return user.machine.member_state().limit.known();
   };
   REQUIRE(limit_after(20s) == 5);
   world.set("share.delivery.count.limit", "3");
@@ -126,7 +126,7 @@ TEST_CASE("the first fetch waits for a lookup of the limit that has failed once,
                : world.answer(api_key::describe_configs, fake_verdict{fake_verdict::kind::delay, {}, 1500ms});
   share_user user(world, {.share_delivery_count_limit = setting});
   REQUIRE(user.poll().size() == 1);
-  REQUIRE(user.machine.link().limit.known() == (setting == 0 ? 5 : 4));
+  REQUIRE(user.machine.member_state().limit.known() == (setting == 0 ? 5 : 4));
 }
 
 TEST_CASE("the error of a close that skips several ranges of records says how many the log has") {
@@ -177,7 +177,7 @@ TEST_CASE("closing saves or reports a waiting record once after the member has n
   world.set("share.delivery.count.limit", "2");
   user.wait(5s);
   REQUIRE_FALSE(user.close());
-  REQUIRE(user.machine.link().letters_written == (has_letters ? 3 : 0));
+  REQUIRE(user.machine.member_state().letters_written == (has_letters ? 3 : 0));
   REQUIRE(static_cast<bool>(user.given_up) == !has_letters);
   REQUIRE(user.given_up.message().find("the log names") == std::string::npos);
 }
@@ -193,7 +193,7 @@ TEST_CASE("a member uses the broker's limit if the group has none of its own, as
   world.answer(api_key::describe_configs, fake::verdict::edited<describe_configs_response>(hide_group_limit));
   share_user user(world);
   REQUIRE(user.poll().empty());
-  REQUIRE(user.machine.link().limit.known() == 5);
+  REQUIRE(user.machine.member_state().limit.known() == 5);
 }
 
 TEST_CASE("a redelivered record that waits for its retry does not keep its batch in memory") {

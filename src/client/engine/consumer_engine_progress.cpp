@@ -48,7 +48,7 @@ consumer_engine::loop_scope::~loop_scope() {
   // Without a loop, nothing may call pace_fetching() again, for example after a seek has dropped what is queued.
   event::partitions_paused released{{}, false};
   for (auto& [where, one] : engine_.partitions_) {
-    if (std::exchange(one.is_held, false) && !one.paused) released.partitions.push_back(where);
+    if (std::exchange(one.is_paused_for_memory, false) && !one.paused) released.partitions.push_back(where);
   }
   if (!released.partitions.empty()) engine_.runtime_->post(std::move(released));
   engine_.metrics_.set_load(0, false, std::chrono::steady_clock::now());
@@ -151,7 +151,7 @@ bool consumer_engine::is_at_end(const topic_partition& partition) {
   // commit nor wait forever.
   assigned_partition* const one = partitions_.find(partition);
   const bool needs_poll = one && config_.auto_commit && one->log.first == log_state::first_commit::automatic;
-  return !needs_poll || std::exchange(one->log.has_denied_end, true);
+  return !needs_poll || std::exchange(one->log.has_reported_not_at_end, true);
 }
 
 }  // namespace kafka::client

@@ -129,19 +129,20 @@ void consumer_reader::set_suspended(const std::vector<topic_partition>& partitio
 
 void consumer_reader::pace_fetching() {
   if (!is_pacing_) return;
-  bool goes_on = false;
+  bool needs_pacing = false;
   std::unordered_map<std::uint64_t, std::size_t> queued;  // by version, which differs for each partition
   for (const fetched_set& one : fetched_.sets()) ++queued[one.what().version];
   event::partitions_paused changed[] = {{{}, false}, {{}, true}};
   for (auto& [where, one] : partitions_) {
-    if (!one.suspended && !one.is_held) continue;
-    goes_on = true;
+    if (!one.suspended && !one.is_paused_for_memory) continue;
+    needs_pacing = true;
     // A suspended partition without fetch results is held too, or what drop_unwanted() drops would come again at once.
     const std::size_t count = queued[one.version];
     const bool holds = count > 1 || (count == 0 && one.suspended);
-    if (std::exchange(one.is_held, holds) != holds && !one.paused) changed[holds ? 1 : 0].partitions.push_back(where);
+    if (std::exchange(one.is_paused_for_memory, holds) != holds && !one.paused)
+      changed[holds ? 1 : 0].partitions.push_back(where);
   }
-  is_pacing_ = goes_on;
+  is_pacing_ = needs_pacing;
   for (event::partitions_paused& one : changed) {
     if (!one.partitions.empty()) runtime_->post(std::move(one));
   }

@@ -38,7 +38,7 @@ struct log_state {
   bool has_sent_first = false;
   /// consumer_engine::is_at_end has returned false once, to make the application poll so that the partition's start
   /// position is committed.
-  bool has_denied_end = false;
+  bool has_reported_not_at_end = false;
   /// The group's committed offset, or -1 if none is known.
   std::int64_t committed = -1;
   std::optional<std::int64_t> end_offset = {};
@@ -108,9 +108,9 @@ struct assigned_partition {
   /// The value of partition_table's `confirmation_round_` when the partition was last assigned, moved by a seek or
   /// committed explicitly; see partition_table::is_provisional.
   std::uint64_t provisional_in = 0;
-  bool paused = false;
-  bool suspended = false;  // see partition_table::set_suspended
-  bool is_held = false;    // see consumer_reader::pace_fetching
+  bool paused = false;                // by the application
+  bool suspended = false;             // by a loop; see partition_table::set_suspended
+  bool is_paused_for_memory = false;  // see consumer_reader::pace_fetching
   /// The partition is being revoked or is lost, and the rebalance listener is being told.
   bool is_revoked = false;
   /// The member has lost the partition, but no poll has reported that yet.

@@ -57,15 +57,16 @@ inline std::atomic<exception_unwrapper> asio_unwrapper{nullptr};  // NOLINT(*-av
   return is_rejected_by_producer(why) || is_rejected_by_broker(why);
 }
 
-/// False for the default policy, with which each exception ends the loop.
+/// False for the default policy, with which each exception ends the loop, or releases a share group's record.
 [[nodiscard]] inline bool is_on(const failure_policy& policy) noexcept {
   if (policy.attempts > 1) return true;
   if (policy.classify) return true;
   return !policy.dead_letters.topic.empty();
 }
 
-/// The one place that decides between a retry, a dead letter and the end of the loop. Updates `count`. `random` chooses
-/// the jitter. It calls the application's `classify`, so hold no lock.
+/// Applies the policy for all loops: a retry, a dead letter or the end of the loop. Share groups then apply their
+/// delivery limit. Updates `count`. `random` chooses the jitter. It calls the application's `classify`, so hold no
+/// lock.
 [[nodiscard]] failure_verdict judge_failure(const failure_policy& policy, const record_view& record,
                                             const std::exception_ptr& thrown, failure_count& count,
                                             std::uint64_t random);

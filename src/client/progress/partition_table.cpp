@@ -28,7 +28,7 @@ bool partition_table::begin_assignment(const std::set<topic_partition>& kept) {
   std::erase_if(states_, [&](const auto& one) { return !kept.contains(one.first); });
   for (auto& [where, one] : states_) {
     one.paused = false;
-    one.is_held = false;
+    one.is_paused_for_memory = false;
   }
   uncommitted_.clear();
   subscribed_.reset();
@@ -203,7 +203,7 @@ void partition_table::set_paused(const partitions& which, bool paused) {
   for (const topic_partition& where : which) {
     if (assigned_partition* const one = find(where)) {
       one->paused = paused;
-      one->is_held = false;
+      one->is_paused_for_memory = false;
     } else if (!paused) {
       paused_early_.erase(where);
     } else if (reads_whole_topics()) {

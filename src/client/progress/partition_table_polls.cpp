@@ -95,23 +95,30 @@ bool partition_table::update_open_poll(open_poll& poll, next_step next) {
   std::map<topic_partition, iteration_mark::place> rest;
   if (mark.has_begun()) rest = mark.firsts_after(done);
 
-  for (topic_partition& where : std::exchange(poll.partitions, {})) {
+  enum class poll_state : std::uint8_t { open, closed };
+  const auto update_partition = [&](const topic_partition& where) {
     assigned_partition* const one = find(where);
-    if (!one) continue;
+    if (!one) return poll_state::closed;
     partition_progress& progress = one->at.progress;
-    const bool was_open = progress.open_polls.erase(poll.round) > 0;
-    if (!was_open) continue;  // it was moved since
+    const auto open = progress.open_polls.find(poll.round);
+    if (open == progress.open_polls.end()) return poll_state::closed;  // it was moved since
     const auto found = rest.find(where);
-    if (found == rest.end()) continue;
+    if (found == rest.end()) {
+      progress.open_polls.erase(open);
+      return poll_state::closed;
+    }
 
     const progress_mark first = later_of({found->second.offset, found->second.leader_epoch}, progress.latest_commit);
-    if (is_read_again) {
-      mark_unreceived_from(*one, first);
-    } else {
-      progress.open_polls[poll.round] = first;
-      poll.partitions.push_back(std::move(where));
+    if (!is_read_again) {
+      open->second = first;
+      return poll_state::open;
     }
-  }
+    progress.open_polls.erase(open);
+    mark_unreceived_from(*one, first);
+    return poll_state::closed;
+  };
+  std::erase_if(poll.partitions,
+                [&](const topic_partition& where) { return update_partition(where) == poll_state::closed; });
   if (is_over) return false;
   return !poll.partitions.empty();
 }

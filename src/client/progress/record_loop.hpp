@@ -34,7 +34,8 @@ class record_loop {
   [[nodiscard]] virtual revocation_step prepare_revocation(const std::vector<topic_partition>& partitions,
                                                            bool may_commit) = 0;
   /// The loop reports the progress of these partitions for the last time, and forgets them. Called on the polling
-  /// thread, before the rebalance listener. A consumer that closes calls it without prepare_revocation().
+  /// thread, before the rebalance listener. A consumer that closes calls it without prepare_revocation(), and
+  /// run_parallel then waits for its handlers inside this call.
   virtual void give_up(const std::vector<topic_partition>& partitions, bool may_commit) = 0;
   /// The partitions whose records wait for a handler that has been running for at least `slow_handler`. Callable from
   /// any thread.

@@ -3,7 +3,8 @@
 //
 // The loop starts no more records of these partitions. It waits for their running handlers, so that the next owner does
 // not process a key at the same time. Then it waits for their dead letters, so that its last commit covers those
-// records. Meanwhile it keeps polling the other partitions, and each poll asks again.
+// records. Meanwhile it keeps polling the other partitions, and each poll asks again. All this waiting ends after two
+// thirds of max.poll.interval.ms, even if handlers are still running.
 #pragma once
 
 #include <cstdint>
@@ -45,7 +46,8 @@ enum class revocation_step : std::uint8_t { wait_for_handlers, wait_for_letters,
   if (!state.may_commit) return revocation_step::give_up;
   if (state.is_consumer_closed) return revocation_step::give_up;
 
-  // After at most two seconds, the next owner reads the record again, and may write a second letter.
+  // The time for letters counts from the revocation, so slow handlers use it up. The next owner then reads the record
+  // again, and may write a second letter.
   if (now >= letter_deadline(config, state.since, state.stopped_at)) return revocation_step::give_up;
   return revocation_step::wait_for_letters;
 }

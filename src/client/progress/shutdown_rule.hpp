@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides when a consumer's loop ends: run, run_batches, run_parallel and async_run.
+// Decides when a consumer's loop ends: run, run_batches, run_parallel and async_run. For a share consumer, see
+// loops/share/share_loop_end.hpp. A transactional processor has no letter in flight apart from its transaction.
 //
 // A loop begins to shut down after a stop, a cancellation, a close, or an exception that the failure policy does not
 // absorb. A dead letter that the producer cannot write causes such an exception too. From then on, no handler starts.
@@ -67,6 +68,7 @@ enum class shutdown_step : std::uint8_t {
   if (state.mode == shutdown_mode::immediate) return shutdown_step::finish;
   // A closed consumer could not commit the letters' records any more.
   if (state.is_consumer_closed) return shutdown_step::finish;
+  // The time for letters counts from the stop, so slow handlers use it up.
   if (now >= letter_deadline(config, state.stopped_at, state.stopped_at)) return shutdown_step::finish;
   return shutdown_step::wait_for_letters;
 }

@@ -20,7 +20,7 @@ int acquired_record::attempt() const noexcept {
 }
 
 bool acquired_record::is_lost() const noexcept {
-  return lease_->is_lost || lease_->link().is_closed;
+  return lease_->is_lost || lease_->member_state().is_closed;
 }
 
 bool acquired_record::decide(decision what) const noexcept {

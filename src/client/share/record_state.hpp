@@ -15,7 +15,7 @@ namespace kafka::client {
 /// | guarded | accept, reject_pending, release_pending | application | it acknowledges |
 /// | unacknowledged, guarded | accept | share_attempt | the handler has returned |
 /// | unacknowledged, guarded | release_pending | share_attempt | the handler has thrown or was interrupted |
-/// | reject_pending, release_pending | reject, release, retry, kept | share_attempt | see record_fate |
+/// | reject_pending, release_pending | reject, release, retry, kept | share_attempt | see record_action |
 /// | unacknowledged, guarded, *_pending | implicit_release | any thread | the record is surplus, or is destroyed |
 /// | accept, release, reject, implicit_release, kept | collected | share_ledger | it has noticed the state |
 /// | retry | in_backoff | share_ledger | it has noticed the state |

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // For a handler that throws on the record's last delivery, these rules give:
 //
-// | failure policy | verdict | the record |
+// | failure policy | decision | the record |
 // |---|---|---|
-// | none | redeliver | is released, so the group skips it |
+// | none, or only attempts = 1 | redeliver | is released, so the broker archives it |
 // | with dead letters | dead_letter, end_loop | gets its letter, and is then rejected |
 // | with dead letters | retry, wait | stays locked and is retried here; if the loop is ending, it gets its letter |
 // | without dead letters | retry, wait | stays locked and is retried here |
 // | without dead letters | end_loop | stays locked for the next loop; close() releases it and returns an error |
 //
 // By default, the policy allows as many attempts as the group allows deliveries. So `retry` occurs on the last delivery
-// only if failure_policy::attempts is higher.
+// only if failure_policy::attempts is higher. While the limit is unknown, each redelivery only may be the last, and a
+// loop that ends keeps the record locked.
 #include "client/share/share_failure_rules.hpp"
 
 #include <functional>
@@ -39,45 +40,45 @@ share_judgement ask_policy(const unfinished_record& unfinished, const failure_po
   failure_count count{.attempts = unfinished.attempt - 1};
   // The verdict's wait is not used, because share_ledger times all retries.
   const failure_verdict verdict = judge_failure(policy, unfinished.record, thrown, count, 0);
-  if (verdict.next == failure_verdict::step::stop) return {share_verdict::end_loop, verdict.thrown};
-  if (verdict.next == failure_verdict::step::write_letter) return {share_verdict::dead_letter};
+  if (verdict.next == failure_verdict::step::stop) return {policy_decision::end_loop, verdict.thrown};
+  if (verdict.next == failure_verdict::step::write_letter) return {policy_decision::dead_letter};
   const bool has_used_attempt = count.attempts == unfinished.attempt;
-  return {has_used_attempt ? share_verdict::retry : share_verdict::wait};
+  return {has_used_attempt ? policy_decision::retry : policy_decision::wait};
 }
 
 /// Whether no further call of the handler in this loop can be relied on.
-bool is_ending(share_verdict verdict, member_phase phase) noexcept {
+bool is_ending(policy_decision verdict, member_phase phase) noexcept {
   if (phase != member_phase::running) return true;
-  return verdict == share_verdict::end_loop || verdict == share_verdict::leave;
+  return verdict == policy_decision::end_loop || verdict == policy_decision::defer;
 }
 
-record_fate fate_without_letter(share_verdict verdict, delivery_stage stage, bool has_letters) noexcept {
+record_action action_without_letter(policy_decision verdict, delivery_stage stage, bool has_letters) noexcept {
   const bool may_be_last = stage == delivery_stage::may_be_last || stage == delivery_stage::last;
   switch (verdict) {
-    case share_verdict::retry:
+    case policy_decision::retry:
       // Only the first retry goes back to the group, where another member may succeed. The later ones stay here, so
       // that the group has deliveries left if this member dies.
-      if (stage == delivery_stage::first) return record_fate::release_after_backoff;
-      return record_fate::keep_for_next_attempt;
+      if (stage == delivery_stage::first) return record_action::release_after_backoff;
+      return record_action::keep_for_next_attempt;
 
-    case share_verdict::wait:
-      return record_fate::keep_for_same_attempt;
+    case policy_decision::wait:
+      return record_action::keep_for_same_attempt;
 
-    case share_verdict::end_loop:
-      if (may_be_last) return record_fate::keep_for_next_loop;
+    case policy_decision::end_loop:
+      if (may_be_last) return record_action::keep_for_next_loop;
       // A loop that is restarted after each fatal error must not drive a good record to its last delivery, and so
       // into the dead-letter topic.
-      if (has_letters && stage == delivery_stage::next_may_be_last) return record_fate::keep_for_next_loop;
-      return record_fate::release;
+      if (has_letters && stage == delivery_stage::next_may_be_last) return record_action::keep_for_next_loop;
+      return record_action::release;
 
-    case share_verdict::leave:
-      if (may_be_last) return record_fate::keep_for_next_loop;
-      return record_fate::release_after_backoff;
+    case policy_decision::defer:
+      if (may_be_last) return record_action::keep_for_next_loop;
+      return record_action::release_after_backoff;
 
-    case share_verdict::redeliver:
+    case policy_decision::redeliver:
     default:
       // On the last delivery, this makes the group skip the record.
-      return record_fate::release_after_backoff;
+      return record_action::release_after_backoff;
   }
 }
 
@@ -85,34 +86,35 @@ record_fate fate_without_letter(share_verdict verdict, delivery_stage stage, boo
 
 share_judgement judge_unfinished(const unfinished_record& unfinished, const failure_policy& policy, int known_limit,
                                  member_phase phase) {
-  if (unfinished.how == handler_end::rejected && !has_dead_letters(policy)) return {share_verdict::reject};
+  if (unfinished.how == handler_end::rejected && !has_dead_letters(policy)) return {policy_decision::reject};
   // Closing releases the record whatever the policy says, so a letter could be followed by another delivery.
-  if (phase == member_phase::closed) return {share_verdict::leave};
+  if (phase == member_phase::closed) return {policy_decision::defer};
   switch (unfinished.how) {
     case handler_end::interrupted:
-      return {share_verdict::leave};
+      return {policy_decision::defer};
     case handler_end::rejected:
     case handler_end::not_called:
-      return {share_verdict::dead_letter};
+      return {policy_decision::dead_letter};
     case handler_end::failed:
       break;
   }
-  if (!is_on(policy)) return {share_verdict::redeliver};
+  if (!is_on(policy)) return {policy_decision::redeliver};
   return ask_policy(unfinished, policy, known_limit);
 }
 
-record_fate fate_of(share_verdict verdict, delivery_stage stage, member_phase phase, bool has_letters) noexcept {
-  if (verdict == share_verdict::reject) return record_fate::reject;
-  if (verdict == share_verdict::dead_letter) return record_fate::letter_then_reject;
+record_action action_for(policy_decision verdict, delivery_stage stage, member_phase phase, bool has_letters) noexcept {
+  if (verdict == policy_decision::reject) return record_action::reject;
+  if (verdict == policy_decision::dead_letter) return record_action::letter_then_reject;
 
   // A member that ends leaves the record to another delivery. If there is none, only a dead letter can save the
   // record, whatever has made the handler fail.
   if (has_letters && is_ending(verdict, phase)) {
-    if (stage == delivery_stage::last) return record_fate::letter_then_reject;
+    if (stage == delivery_stage::last) return record_action::letter_then_reject;
     // While the consumer is open, a delivery that only may be the last is kept instead.
-    if (stage == delivery_stage::may_be_last && phase == member_phase::closed) return record_fate::letter_then_release;
+    if (stage == delivery_stage::may_be_last && phase == member_phase::closed)
+      return record_action::letter_then_release;
   }
-  return fate_without_letter(verdict, stage, has_letters);
+  return action_without_letter(verdict, stage, has_letters);
 }
 
 }  // namespace kafka::client

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides what happens to a record of a share group whose handler has not finished it, also on its last delivery.
-// share_attempt collects the facts, and carries the decision out.
+// share_attempt collects the facts, and carries the decision out. share_attempt::keep() also covers a consumer that
+// begins to close after the decision.
 #pragma once
 
 #include <cstdint>
@@ -23,18 +24,18 @@ enum class handler_end : std::uint8_t {
 };
 
 /// What the application wants for an unfinished record, regardless of how many deliveries are left.
-enum class share_verdict : std::uint8_t {
+enum class policy_decision : std::uint8_t {
   reject,       ///< The handler has rejected it, and there is no dead-letter topic.
   dead_letter,  ///< The handler has rejected it, or the policy gives it up.
   redeliver,    ///< There is no policy, so the group retries it.
   retry,        ///< The policy allows another attempt.
   wait,         ///< The policy blames an outage. No attempt is used up.
   end_loop,     ///< The error is fatal, or the attempts are used up and there is no dead-letter topic.
-  leave,        ///< The loop or the consumer is ending, and leaves the record to a later one.
+  defer,        ///< The loop or the consumer is ending, and leaves the record to a later one.
 };
 
-/// What happens to an unfinished record. The group skips one that is rejected, or released on its last delivery.
-enum class record_fate : std::uint8_t {
+/// What happens to an unfinished record. The broker archives one that is rejected, or released on its last delivery.
+enum class record_action : std::uint8_t {
   reject,
   release,
   release_after_backoff,
@@ -56,8 +57,8 @@ struct unfinished_record {
 };
 
 struct share_judgement {
-  share_verdict verdict = share_verdict::redeliver;
-  /// With share_verdict::end_loop: the exception that ends it.
+  policy_decision verdict = policy_decision::redeliver;
+  /// With policy_decision::end_loop: the exception that ends it.
   std::exception_ptr fatal = {};
 };
 
@@ -71,7 +72,7 @@ struct share_judgement {
                                                int known_limit, member_phase phase);
 
 /// The second half: reconciles the verdict with the group's delivery limit.
-[[nodiscard]] record_fate fate_of(share_verdict verdict, delivery_stage stage, member_phase phase,
-                                  bool has_letters) noexcept;
+[[nodiscard]] record_action action_for(policy_decision verdict, delivery_stage stage, member_phase phase,
+                                       bool has_letters) noexcept;
 
 }  // namespace kafka::client

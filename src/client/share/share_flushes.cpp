@@ -24,7 +24,7 @@ void share_flushes::step() {
 }
 
 bool share_flushes::expects_records() const noexcept {
-  if (!context_.link->is_stopping) return false;
+  if (!context_.member_state->is_stopping) return false;
   return std::ranges::any_of(sessions_, [](const auto& one) { return one.second.is_fetching(); });
 }
 

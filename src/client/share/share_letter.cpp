@@ -8,21 +8,21 @@
 
 namespace kafka::client {
 
-std::shared_ptr<const letter_write> start_letter(std::shared_ptr<share_link> link, const dead_letter_topic& to,
-                                                 const record_view& failed, const letter_reason& why,
-                                                 letter_callback done) {
+std::shared_ptr<const letter_write> start_letter(std::shared_ptr<shared_member_state> member_state,
+                                                 const dead_letter_topic& to, const record_view& failed,
+                                                 const letter_reason& why, letter_callback done) {
   KAFKA_ASSERT(to.writer != nullptr, "a share consumer rejects a dead-letter topic without a producer");
   const auto write = std::make_shared<letter_write>();
-  const auto on_result = [write, link = std::move(link), done = std::move(done),
+  const auto on_result = [write, member_state = std::move(member_state), done = std::move(done),
                           hold = to.writer->hold()](const error& failure) {
     if (failure) {
       write->failure = failure;
       write->state = letter_state::failed;
     } else {
-      ++link->letters_written;
+      ++member_state->letters_written;
       write->state = letter_state::written;
     }
-    link->wake();
+    member_state->wake();
     done(failure);
   };
   try {

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "client/progress/letter.hpp"
-#include "client/share/share_link.hpp"
+#include "client/share/shared_member_state.hpp"
 
 namespace kafka::client {
 
@@ -28,7 +28,7 @@ struct letter_write {
 }
 
 /// Whether a further write would duplicate this one.
-[[nodiscard]] constexpr bool may_be_written(letter_state state) noexcept {
+[[nodiscard]] constexpr bool is_written_or_in_flight(letter_state state) noexcept {
   return state == letter_state::in_flight || state == letter_state::written;
 }
 
@@ -60,7 +60,7 @@ struct unwritten_letter {
 
 /// Starts writing the record's dead letter. When it has a result, wakes the share_machine and calls `done`, on any
 /// thread, and possibly inside this call.
-[[nodiscard]] std::shared_ptr<const letter_write> start_letter(std::shared_ptr<share_link> link,
+[[nodiscard]] std::shared_ptr<const letter_write> start_letter(std::shared_ptr<shared_member_state> member_state,
                                                                const dead_letter_topic& to, const record_view& failed,
                                                                const letter_reason& why, letter_callback done);
 

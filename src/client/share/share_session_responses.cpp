@@ -218,7 +218,7 @@ void share_session::acquire(const share_key& key, fetched_partition& fetched, co
         {client_errc::malformed_response,
          "ShareFetch to " + answer.broker + " returned records for a partition that was not requested"});
   }
-  auto from = std::make_shared<share_lease::origin>(share_lease::origin{key, name->second, context_.link});
+  auto from = std::make_shared<share_lease::origin>(share_lease::origin{key, name->second, context_.member_state});
   acquisition read = read_acquisition(fetched, std::move(from), {context_.config.decompressed_batch_bytes_max}, opened);
   for (const error& problem : read.problems) {
     const topic_partition where = read.from->partition();

@@ -146,8 +146,10 @@ void current_poll::postpone_until_due() {
   if (was_skipped) return;
   if (engine_.change_since_poll(where) != consumer_engine::partition_change::none) return;
 
-  const failed_partitions::reread_by reader = failures_.suspend(where, chunks_, partition_->processed.count);
-  if (reader == failed_partitions::reread_by::take_due) partition_->rest = remainder::retry_later;
+  if (failures_.suspend(where) == failed_partitions::reread_by::caller) return;
+  // This comes first, because keeping the records may throw.
+  partition_->rest = remainder::retry_later;
+  failures_.keep(where, chunks_, partition_->processed.count);
 }
 
 void current_poll::leave_unprocessed() {

@@ -29,8 +29,7 @@ void failed_partitions::remove_before(const topic_partition& where, std::int64_t
   if (found->second.record.offset < offset) failed_.erase(found);
 }
 
-failed_partitions::reread_by failed_partitions::suspend(const topic_partition& where,
-                                                        std::span<const record_chunk> poll, std::size_t processed) {
+failed_partitions::reread_by failed_partitions::suspend(const topic_partition& where) {
   KAFKA_ASSERT(contains(where), "only a failed record suspends its partition");
   failure& failed = failed_.at(where);
   engine_.set_suspended({where}, true);
@@ -42,8 +41,12 @@ failed_partitions::reread_by failed_partitions::suspend(const topic_partition& w
     return reread_by::caller;
   }
   failed.suspended = suspension::polled;
-  if (memory_.bytes() < engine_.config().prefetch_bytes_max) failed.kept = keep_records(where, poll, processed);
   return reread_by::take_due;
+}
+
+void failed_partitions::keep(const topic_partition& where, std::span<const record_chunk> poll, std::size_t processed) {
+  if (memory_.bytes() >= engine_.config().prefetch_bytes_max) return;
+  failed_.at(where).kept = keep_records(where, poll, processed);
 }
 
 std::vector<kept_batch> failed_partitions::keep_records(const topic_partition& where,

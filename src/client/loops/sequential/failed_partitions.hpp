@@ -41,10 +41,11 @@ class failed_partitions {
 
   /// Who arranges that the failed record and the later ones of its poll are read again.
   enum class reread_by : std::uint8_t { caller, take_due };
-  /// Suspends a partition until its failed record is due. `poll` has that record, which follows `processed` records of
-  /// the partition.
-  [[nodiscard]] reread_by suspend(const topic_partition& where, std::span<const record_chunk> poll,
-                                  std::size_t processed);
+  /// Suspends a partition until its failed record is due.
+  [[nodiscard]] reread_by suspend(const topic_partition& where);
+  /// Keeps the records of a suspended partition for take_due(), if memory allows. `poll` has the failed record, which
+  /// follows `processed` records of the partition.
+  void keep(const topic_partition& where, std::span<const record_chunk> poll, std::size_t processed);
   /// consumer_engine::rewind, which unlike the application's seek keeps the attempts of a failed record.
   void rewind(const topic_partition& where);
 

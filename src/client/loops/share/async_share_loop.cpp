@@ -54,7 +54,7 @@ class async_share_loop : public std::enable_shared_from_this<async_share_loop> {
   };
   /// One call of the handler.
   struct job {
-    std::shared_ptr<share_supply> owner;
+    std::shared_ptr<polled_records> owner;
     const acquired_record* record = nullptr;
     steady_time began_at;
     boost::asio::cancellation_signal cancel;
@@ -124,7 +124,7 @@ class async_share_loop : public std::enable_shared_from_this<async_share_loop> {
       engine_->on_ready(waker());
       return false;
     } else {
-      supply_ = std::make_shared<share_supply>(std::move(polled.records));
+      supply_ = std::make_shared<polled_records>(std::move(polled.records));
     }
     return true;
   }
@@ -143,7 +143,7 @@ class async_share_loop : public std::enable_shared_from_this<async_share_loop> {
     return !end_.is_cancelled() && !engine_->is_closed();
   }
 
-  void start_jobs(const std::shared_ptr<share_supply>& supply) {
+  void start_jobs(const std::shared_ptr<polled_records>& supply) {
     if (!supply) return;
     while (may_start_job()) {
       const acquired_record* const record = supply->take();
@@ -152,7 +152,7 @@ class async_share_loop : public std::enable_shared_from_this<async_share_loop> {
     }
   }
 
-  void start_job(const std::shared_ptr<share_supply>& supply, const acquired_record& record) {
+  void start_job(const std::shared_ptr<polled_records>& supply, const acquired_record& record) {
     const auto started = jobs_.emplace(jobs_.end());
     started->owner = supply;
     started->record = &record;
@@ -295,7 +295,7 @@ class async_share_loop : public std::enable_shared_from_this<async_share_loop> {
 
   phase phase_ = phase::polling;
   error result_;
-  std::shared_ptr<share_supply> supply_;
+  std::shared_ptr<polled_records> supply_;
   std::list<job> jobs_;
   demand_estimate estimate_{*engine_};
   job_statistics statistics_;

@@ -105,7 +105,7 @@ share_loop_end::task share_loop_end::begin_last_deliveries(const std::function<v
   if (is_cancelled_) return begin_letters(wake);
   acquired_records unreleased = engine_.take_unreleased();
   if (unreleased.empty()) return begin_letters(wake);
-  last_deliveries_ = std::make_shared<share_supply>(std::move(unreleased));
+  last_deliveries_ = std::make_shared<polled_records>(std::move(unreleased));
   step_ = step::handle_last_deliveries;
   return task::handle_last_deliveries;
 }

@@ -22,7 +22,7 @@
 #include <stop_token>
 
 #include "client/engine/share_engine.hpp"
-#include "client/loops/share/share_supply.hpp"
+#include "client/loops/share/polled_records.hpp"
 #include "client/share/share_attempt.hpp"
 
 namespace kafka::client {
@@ -89,12 +89,14 @@ class share_loop_end {
 
   /// `wake` is called on any thread, and possibly inside this call.
   [[nodiscard]] task advance(const std::function<void()>& wake);
-  /// Skips all remaining steps except step::write_letters.
-  void cancel() noexcept { is_cancelled_ = true; }
+  /// Skips all remaining steps except step::write_letters. From that step on, it changes nothing.
+  void cancel() noexcept {
+    if (step_ < step::write_letters) is_cancelled_ = true;
+  }
   [[nodiscard]] bool is_cancelled() const noexcept { return is_cancelled_; }
 
   /// Null except during task::handle_last_deliveries.
-  [[nodiscard]] const std::shared_ptr<share_supply>& last_deliveries() const noexcept { return last_deliveries_; }
+  [[nodiscard]] const std::shared_ptr<polled_records>& last_deliveries() const noexcept { return last_deliveries_; }
   /// Returns one error at a time, so that the next poll or close reports the rest if `on_error` throws. Empty if there
   /// is none left.
   [[nodiscard]] error take_error();
@@ -134,7 +136,7 @@ class share_loop_end {
   step step_ = step::finish_handlers;
   bool is_cancelled_ = false;
   std::shared_ptr<operation> awaited_;
-  std::shared_ptr<share_supply> last_deliveries_;
+  std::shared_ptr<polled_records> last_deliveries_;
   error flush_failure_;
 };
 

@@ -88,7 +88,7 @@ void share_workers::work() noexcept {
   stop_.stop();
 }
 
-void share_workers::work_through(share_supply& supply, demand_estimate& estimate) {
+void share_workers::work_through(polled_records& supply, demand_estimate& estimate) {
   const steady_time begin = std::chrono::steady_clock::now();
   std::size_t started = 0;
   std::size_t succeeded = 0;
@@ -101,7 +101,7 @@ void share_workers::work_through(share_supply& supply, demand_estimate& estimate
   if (started > 0) estimate.learn(std::chrono::steady_clock::now() - begin, succeeded);
 }
 
-std::shared_ptr<share_supply> share_workers::next_supply(const demand_estimate& estimate) {
+std::shared_ptr<polled_records> share_workers::next_supply(const demand_estimate& estimate) {
   ++free_threads_;
   // With a slow handler, the free threads decide at how many brokers the poll of another thread may wait.
   if (!engine_.speed.is_quick()) engine_.nudge();
@@ -124,7 +124,7 @@ void share_workers::poll(const demand_estimate& estimate) {
   };
   const share_engine::poll_request request{estimate.demand(free), static_cast<bool>(options_.on_error), taken_by::loop};
   auto polled = engine_.poll(request, never, is_outdated);
-  supply_ = std::make_shared<share_supply>(std::move(polled.records));
+  supply_ = std::make_shared<polled_records>(std::move(polled.records));
   if (must_stop()) return;
   if (polled.is_final) throw polled.failure;
   if (polled.failure) report(polled.failure);
@@ -201,7 +201,7 @@ bool share_workers::try_final_steps() noexcept {
   }
 }
 
-void share_workers::handle_last_deliveries(share_supply& supply) {
+void share_workers::handle_last_deliveries(polled_records& supply) {
   on_threads(std::min(options_.concurrency, supply.size()), [&] {
     try {
       // A failure does not end this, because the group may never deliver these records again.

@@ -10,8 +10,8 @@
 #include <kafka/share_consumer.hpp>
 
 #include "client/loops/share/demand_estimate.hpp"
+#include "client/loops/share/polled_records.hpp"
 #include "client/loops/share/share_loop_end.hpp"
-#include "client/loops/share/share_supply.hpp"
 #include "client/progress/failure_rules.hpp"
 #include "client/progress/loop_options.hpp"
 
@@ -30,9 +30,9 @@ class share_workers {
   /// Calls `each` on `threads` threads, including the calling thread, and waits for all of them.
   void on_threads(std::size_t threads, const std::function<void()>& each) noexcept;
   void work() noexcept;
-  void work_through(share_supply& supply, demand_estimate& estimate);
+  void work_through(polled_records& supply, demand_estimate& estimate);
   /// Returns the records of the last poll, and polls first if they are used up. Returns null when the loop must end.
-  [[nodiscard]] std::shared_ptr<share_supply> next_supply(const demand_estimate& estimate);
+  [[nodiscard]] std::shared_ptr<polled_records> next_supply(const demand_estimate& estimate);
   void poll(const demand_estimate& estimate);
 
   /// Calls the handler and applies the failure policy. Returns false if there was something to report.
@@ -45,7 +45,7 @@ class share_workers {
   void take_final_steps() noexcept;
   /// Returns false after an exception.
   [[nodiscard]] bool try_final_steps() noexcept;
-  void handle_last_deliveries(share_supply& supply);
+  void handle_last_deliveries(polled_records& supply);
 
   /// Passes the error to `on_error`, or logs it if there is no such handler. An exception from `on_error` goes to
   /// fail().
@@ -65,7 +65,7 @@ class share_workers {
   share_loop_end end_{engine_, stop_, static_cast<bool>(options_.on_error)};
   std::atomic<std::size_t> free_threads_{0};
   std::mutex polling_;  // guards supply_
-  std::shared_ptr<share_supply> supply_;
+  std::shared_ptr<polled_records> supply_;
   std::mutex reporting_;
   std::atomic<bool> has_failed_{false};
   std::exception_ptr thrown_;

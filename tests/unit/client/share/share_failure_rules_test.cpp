@@ -13,19 +13,19 @@ namespace {
 /// One character for each delivery_stage, from `first` to `last`: re`j`ected, `r`eleased, released after a `b`ackoff,
 /// kept for the `n`ext or the `s`ame attempt or for the next l`o`op, or a `L`etter and a rejection, or a `l`etter and a
 /// release.
-std::string fates(share_verdict verdict, member_phase phase, bool has_letters) {
-  const std::map<record_fate, char> signs{{record_fate::reject, 'j'},
-                                          {record_fate::release, 'r'},
-                                          {record_fate::release_after_backoff, 'b'},
-                                          {record_fate::keep_for_next_attempt, 'n'},
-                                          {record_fate::keep_for_same_attempt, 's'},
-                                          {record_fate::keep_for_next_loop, 'o'},
-                                          {record_fate::letter_then_reject, 'L'},
-                                          {record_fate::letter_then_release, 'l'}};
+std::string fates(policy_decision verdict, member_phase phase, bool has_letters) {
+  const std::map<record_action, char> signs{{record_action::reject, 'j'},
+                                            {record_action::release, 'r'},
+                                            {record_action::release_after_backoff, 'b'},
+                                            {record_action::keep_for_next_attempt, 'n'},
+                                            {record_action::keep_for_same_attempt, 's'},
+                                            {record_action::keep_for_next_loop, 'o'},
+                                            {record_action::letter_then_reject, 'L'},
+                                            {record_action::letter_then_release, 'l'}};
   std::string out;
   for (const delivery_stage stage : {delivery_stage::first, delivery_stage::early, delivery_stage::next_may_be_last,
                                      delivery_stage::may_be_last, delivery_stage::last})
-    out += signs.at(fate_of(verdict, stage, phase, has_letters));
+    out += signs.at(action_for(verdict, stage, phase, has_letters));
   return out;
 }
 
@@ -49,7 +49,7 @@ TEST_CASE("a delivery counts as the last by the brokers' limit, and as a possibl
 }
 
 TEST_CASE("a failure policy releases no share record whose delivery may be the last without its letter") {
-  using enum share_verdict;
+  using enum policy_decision;
   using enum member_phase;
   CHECK(fates(retry, running, true) == "bnnnn");
   CHECK(fates(retry, stopping, true) == "bnnnL");
@@ -58,9 +58,9 @@ TEST_CASE("a failure policy releases no share record whose delivery may be the l
   CHECK(fates(wait, stopping, true) == "ssssL");
   CHECK(fates(end_loop, running, true) == "rrooL");
   CHECK(fates(end_loop, running, false) == "rrroo");
-  CHECK(fates(leave, stopping, true) == "bbboL");
-  CHECK(fates(leave, closed, true) == "bbblL");
-  CHECK(fates(leave, closed, false) == "bbboo");
+  CHECK(fates(defer, stopping, true) == "bbboL");
+  CHECK(fates(defer, closed, true) == "bbblL");
+  CHECK(fates(defer, closed, false) == "bbboo");
   CHECK(fates(dead_letter, running, true) == "LLLLL");
   CHECK(fates(reject, running, false) == "jjjjj");
   CHECK(fates(redeliver, running, false) == "bbbbb");
@@ -75,8 +75,8 @@ TEST_CASE("by default, a share record gets as many attempts as its group allows 
     return judge_unfinished({record, handler_end::failed, cause, attempt}, policy, known, member_phase::running)
         .verdict;
   };
-  CHECK(verdict_at(last_attempt - 1) == share_verdict::retry);
-  CHECK(verdict_at(last_attempt) == share_verdict::dead_letter);
+  CHECK(verdict_at(last_attempt - 1) == policy_decision::retry);
+  CHECK(verdict_at(last_attempt) == policy_decision::dead_letter);
 }
 
 }  // namespace

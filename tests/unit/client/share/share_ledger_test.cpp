@@ -13,7 +13,7 @@ struct held_locks {
   std::shared_ptr<share_lease> acquire(std::int64_t first, std::size_t count = 1, int deliveries = 1,
                                        int partition = 0) {
     const auto from = std::make_shared<share_lease::origin>(
-        share_lease::origin{{{}, partition}, std::make_shared<std::string>("t"), context.link});
+        share_lease::origin{{{}, partition}, std::make_shared<std::string>("t"), context.member_state});
     record_chunk chunk;
     chunk.count = count;
     auto lease = std::make_shared<share_lease>(from, first, chunk, deliveries);
@@ -39,7 +39,7 @@ struct held_locks {
     return next == acknowledgement_queue::next_request::after_backoff;
   }
 
-  share_context context{{}, std::make_shared<share_link>([] {}, 0), random_source(1)};
+  share_context context{{}, std::make_shared<shared_member_state>([] {}, 0), random_source(1)};
   acknowledgement_queue queue{context};
   share_ledger ledger{context, queue};
 };
@@ -105,7 +105,7 @@ TEST_CASE_METHOD(held_locks, "an acknowledgement is retried until its lock expir
 TEST_CASE_METHOD(held_locks, "a retry has no backoff only if the delivery is certainly the last") {
   const auto [deliveries, count, limit, is_last] = GENERATE(table<int, unsigned, int, bool>(
       {{5, 1, 5, true}, {2, 2, 2, true}, {6, 1, 5, false}, {5, 2, 5, false}, {5, 1, 6, false}, {5, 1, 0, false}}));
-  context.link->limit.confirm(limit);
+  context.member_state->limit.confirm(limit);
   acquire(0, count, deliveries)->acknowledge(0, 1, record_state::retry);
   CHECK(send() == (is_last ? "0" : ""));
 }

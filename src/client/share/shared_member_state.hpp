@@ -23,9 +23,9 @@ struct letter_pause {
 
 /// The part of a share consumer's state that its records refer to. It may outlive the consumer, and any thread may use
 /// it.
-class share_link {
+class shared_member_state {
  public:
-  share_link(std::function<void()> wake_machine, int configured_limit)
+  shared_member_state(std::function<void()> wake_machine, int configured_limit)
       : wake(std::move(wake_machine)), limit(configured_limit) {}
 
   [[nodiscard]] letter_pause pause_of_letters() const {

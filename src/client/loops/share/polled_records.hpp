@@ -11,9 +11,9 @@
 namespace kafka::client {
 
 /// The records of one poll of a loop. Each free worker takes the next one.
-class share_supply {
+class polled_records {
  public:
-  explicit share_supply(acquired_records polled) : owner_(std::move(polled)) {
+  explicit polled_records(acquired_records polled) : owner_(std::move(polled)) {
     records_.reserve(owner_.size());
     for (const acquired_record& record : owner_) records_.push_back(record);
   }
