@@ -186,11 +186,11 @@ reading_plan make_plan(const consume_options& options, const consumer_config& co
   std::optional<timestamp_ms> begin, end;
   if (options.range.from.what == starting_point::kind::timestamp) begin = options.range.from.value;
   if (options.range.until.what == range_end::kind::timestamp) end = options.range.until.value;
-  const time_range times{begin.value_or(std::numeric_limits<timestamp_ms>::min()), end.value_or(0)};
+  const time_range times{begin.value_or(std::numeric_limits<timestamp_ms>::min()), end.value_or(0),
+                         options.assumes_order};
   // A group commits offsets, so it could not leave out a later record and still come back to it.
   const bool commits = options.group || !config.group_id.empty();
   const bool by_time = end && times.begin < times.end && !commits;
-  const bool scans_rest = by_time && !options.assumes_order;
   bool ends_at_later_record = false;
   if (by_time) made.limits.set_times(times);
   const bool by_offset = options.range.from.what == starting_point::kind::absolute;
@@ -202,12 +202,24 @@ reading_plan make_plan(const consume_options& options, const consumer_config& co
   auto logs = look_up_bounds(admin, chosen, begin, end, config.read_committed && !has_end);
   check_times(admin, options.cluster, interrupted, begin, end, logs);
   if (has_end && config.read_committed && options.wants_latest()) made.hidden = end_at_transactions(admin, logs);
-  std::erase_if(logs, [&](const auto& one) {
+  // The first records are counted only as far as they can be read, but reading then goes on to the end.
+  std::map<topic_partition, range_bounds> countable = logs;
+  blocked_offsets uncounted;
+  if (has_end && config.read_committed && options.range.from.what == starting_point::kind::after_oldest)
+    uncounted = end_at_transactions(admin, countable);
+  std::erase_if(countable, [&](const auto& one) {
     if (one.second.bounds.failure) made.failed.emplace(one.first, one.second.bounds.failure);
     return static_cast<bool>(one.second.bounds.failure);
   });
-  const std::map<topic_partition, std::int64_t> counted = count_records(admin, options, config, logs, interrupted);
+  const std::map<topic_partition, std::int64_t> counted = count_records(admin, options, config, countable, interrupted);
+  for (const auto& [where, offset] : uncounted) {
+    if (!counted.contains(where) || counted.at(where) < offset) continue;
+    made.failed.emplace(where, error(client_errc::timed_out,
+                                     "an open transaction hides its first record to print; see "
+                                     "kafka-cli transactions list"));
+  }
   for (const auto& [where, known] : logs) {
+    if (made.failed.contains(where)) continue;
     const auto found = counted.find(where);
     position from = found != counted.end() ? position::at(found->second) : begin_of(options.range.from, known);
     std::int64_t first = from.what() == position::kind::absolute ? from.value() : known.bounds.oldest;
@@ -224,10 +236,10 @@ reading_plan make_plan(const consume_options& options, const consumer_config& co
       first = -1;
     }
     made.partitions.push_back({where.topic, where.partition, from});
-    if (last) made.limits.of(where.topic).add(where.partition, first, scans_rest ? known.bounds.newest : *last, last);
+    if (last) made.limits.of(where.topic).add(where.partition, first, by_time ? known.bounds.newest : *last, last);
     if (end && commits && last && *last + 1 < known.bounds.newest) ends_at_later_record = true;
   }
-  if (ends_at_later_record && !options.assumes_order) {
+  if (ends_at_later_record) {
     notice(
         "kafka-cli: consume: with a group, a partition ends before its first record with a timestamp after the range; "
         "any records of the range that follow it stay unread");
@@ -336,7 +348,7 @@ class reading {
       limits_.extend_with(
           [this](const topic_partition& where, std::int64_t end) { return compacted_.extend(from_, where, end); });
     }
-    if (options.prints_records && limits_.scans_after_likely_ends())
+    if (options.prints_records && !options.assumes_order && limits_.scans_after_likely_ends())
       announces_scan_at_ = std::chrono::steady_clock::now() + scan_notice_delay;
     const auto total = limits_.total();
     const bool has_fewer = limits_.bounded() && total && options.count && *total < *options.count;
@@ -369,7 +381,7 @@ class reading {
         finished() ? shortfall() : shortfall(from_, unfinished(), options_, transactions_, is_over);
     if (const error verdict = watch_.verdict(); verdict && !missing.is_overdue()) throw error(verdict);
     const error unclosed = from_.close(work_.interrupted ? work_.interrupted.closing_time() : 5000ms);
-    if (missing.is_overdue() && limits_.is_past_likely_ends()) {
+    if (missing.is_overdue() && limits_.has_passed_time_range()) {
       // Nothing suggests that the hidden records belong to the range.
       warn_of_transactions(missing.overdue(), options_, work_.interrupted);
     } else {

@@ -73,7 +73,9 @@ void reading_limits::move_begin(std::int32_t partition, std::int64_t begin) {
 bool reading_limits::take_time(std::int32_t partition, const time_range& range, timestamp_ms timestamp,
                                timestamp_type type) {
   if (timestamp < range.end) return timestamp >= range.begin;
-  if (limit& of = limits_[static_cast<std::size_t>(partition)]; type == timestamp_type::log_append_time) {
+  limit& of = limits_[static_cast<std::size_t>(partition)];
+  of.has_later_record = true;
+  if (range.is_ordered || type == timestamp_type::log_append_time) {
     of.end = of.next;
     finish(of);
   }
@@ -98,8 +100,12 @@ bool reading_limits::scans_after_likely_ends() const noexcept {
   return std::ranges::any_of(limits_, [](const limit& each) { return !each.finished && each.likely_end < each.end; });
 }
 
-bool reading_limits::is_past_likely_ends() const noexcept {
-  return std::ranges::all_of(limits_, [](const limit& each) { return each.finished || each.next >= each.likely_end; });
+bool reading_limits::has_passed_time_range() const noexcept {
+  return std::ranges::all_of(limits_, [](const limit& each) {
+    // A reader never stops at a marker, so the index has found a record there.
+    const bool is_before_later_record = each.next == each.likely_end;
+    return each.finished || each.has_later_record || is_before_later_record;
+  });
 }
 
 std::vector<std::int32_t> reading_limits::unfinished() const {
@@ -160,9 +166,9 @@ bool topics_limits::scans_after_likely_ends() const noexcept {
   return std::ranges::any_of(topics_, [](const topic_entry& each) { return each.limits.scans_after_likely_ends(); });
 }
 
-bool topics_limits::is_past_likely_ends() const noexcept {
+bool topics_limits::has_passed_time_range() const noexcept {
   return times_ &&
-         std::ranges::all_of(topics_, [](const topic_entry& each) { return each.limits.is_past_likely_ends(); });
+         std::ranges::all_of(topics_, [](const topic_entry& each) { return each.limits.has_passed_time_range(); });
 }
 
 std::vector<topic_partition> topics_limits::unfinished() const {

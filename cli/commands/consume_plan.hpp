@@ -28,6 +28,8 @@ namespace kafka::cli {
 struct time_range {
   timestamp_ms begin = 0;
   timestamp_ms end = 0;
+  /// Whether timestamps are taken to ascend in each partition.
+  bool is_ordered = false;
 };
 
 /// Tracks how far each partition is to be read, and when everything is read. Partitions without an end are read
@@ -35,7 +37,8 @@ struct time_range {
 class reading_limits {
  public:
   /// Reads the partition up to, not including, the offset `end`; `begin` is where it starts, -1 if that is not known.
-  /// `likely_end`: where a range of time ends if timestamps ascend. It does not limit reading.
+  /// `likely_end`: where the broker's index ends a range of time. That may be a transaction marker, which has the time
+  /// of its commit, so it does not limit reading.
   void add(std::int32_t partition, std::int64_t begin, std::int64_t end, std::optional<std::int64_t> likely_end = {});
   /// The partition is read from `begin` instead, although it may have had nothing to read. total() does not change.
   void move_begin(std::int32_t partition, std::int64_t begin);
@@ -46,8 +49,8 @@ class reading_limits {
     if (index >= limits_.size() || !limits_[index].bounded) return true;
     return take_bounded(limits_[index], offset);
   }
-  /// Whether a record that take() has accepted is in the range. Timestamps that producers set need not ascend, so only
-  /// a later one that a broker has set ends the partition.
+  /// Whether a record that take() has accepted is in the range. Timestamps that producers set need not ascend, so a
+  /// later one ends the partition only if a broker has set it, or with time_range::is_ordered.
   bool take_time(std::int32_t partition, const time_range& range, timestamp_ms timestamp, timestamp_type type);
   /// `extend` is called whenever a partition reaches its end, and returns the same end or a later one.
   void extend_with(std::function<std::int64_t(std::int32_t partition, std::int64_t end)> extend) {
@@ -69,7 +72,7 @@ class reading_limits {
   /// Whether a partition is read beyond its likely end.
   [[nodiscard]] bool scans_after_likely_ends() const noexcept;
   /// Whether records of a range of time can remain only if timestamps do not ascend.
-  [[nodiscard]] bool is_past_likely_ends() const noexcept;
+  [[nodiscard]] bool has_passed_time_range() const noexcept;
 
  private:
   struct limit {
@@ -78,6 +81,8 @@ class reading_limits {
     std::int64_t end = 0;
     std::int64_t next = 0;
     std::int64_t likely_end = 0;
+    /// A record after the range of time was read.
+    bool has_later_record = false;
   };
   bool take_bounded(limit& of, std::int64_t offset) {
     of.next = offset + 1;
@@ -127,7 +132,7 @@ class topics_limits {
   [[nodiscard]] std::uint64_t left() const noexcept;
   [[nodiscard]] bool scans_after_likely_ends() const noexcept;
   /// Whether the rest of a range of time is read only in case that timestamps do not ascend.
-  [[nodiscard]] bool is_past_likely_ends() const noexcept;
+  [[nodiscard]] bool has_passed_time_range() const noexcept;
   /// How much is read, from 0 to 1; nothing if the total is not known.
   [[nodiscard]] std::optional<double> share() const noexcept;
   [[nodiscard]] std::vector<topic_partition> unfinished() const;

@@ -394,13 +394,12 @@ class production {
       }
       if (options_.omits && options_.omits(*record)) continue;
       if (limit && !wait_for_turn(*limit, input, meter)) return;
-      bool creates_topic = false;
       if (!options_.is_restore && retention_.is_due(record->timestamp)) {
         old_record_ = *record;
         record = &old_record_;
         if (!retention_.admit(old_record_)) {
           if (!flush()) return;
-          creates_topic = !retention_.check(old_record_, count_.delivered());
+          retention_.check(old_record_, count_.delivered());
         }
       }
       if (!send(*record)) {
@@ -411,7 +410,6 @@ class production {
       accepted_bytes_ = input.line_bytes();
       // Only for some records, because reading the clock takes time.
       if (accepted_.fetch_add(1, std::memory_order_relaxed) % 1024 == 0) update_progress(input, meter);
-      if (creates_topic && (!flush() || !retention_.check(old_record_, count_.delivered()))) return;
     }
   }
 

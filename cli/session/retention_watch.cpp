@@ -11,6 +11,7 @@
 #include "cli/session/topic_offsets.hpp"
 #include "cli/text/integer.hpp"
 #include "cli/text/notice.hpp"
+#include "client/facade/tool_admin.hpp"
 
 namespace kafka::cli {
 
@@ -20,6 +21,7 @@ retention_watch::retention_watch(const cluster_options& cluster, std::string top
       topic_(std::move(topic)),
       codec_(producer.compression),
       partitioner_(producer.partitioner),
+      may_create_topic_(producer.allow_auto_create_topics),
       interrupted_(interrupted) {}
 
 void retention_watch::preview(const std::function<const message*()>& next, std::optional<std::int32_t> only) {
@@ -30,7 +32,7 @@ void retention_watch::preview(const std::function<const message*()>& next, std::
   cluster_options brief = cluster_;
   brief.timeout = std::min<std::chrono::milliseconds>(brief.timeout, std::chrono::seconds(3));
   admin_session admin(brief, interrupted_);
-  if (find_topic(admin, 0) || kept_ms_ == INT64_MAX) return;
+  if (find_topic(admin, false) || kept_ms_ == INT64_MAX) return;
   const timestamp_ms now = wall_clock_now();
   retention_rule rule(topic_, partitions_, kept_ms_);
   (void)rule.look_up(admin, now);
@@ -64,39 +66,38 @@ bool retention_watch::admit(message& record) {
   return true;
 }
 
-bool retention_watch::check(message& record, std::uint64_t written) {
-  const bool was_sent = std::exchange(awaits_topic_, false);
+void retention_watch::check(message& record, std::uint64_t written) {
   rule_.reset();
   admin_session admin(cluster_, interrupted_);
-  const error unknown = find_topic(admin, written);
-  if (unknown == broker_errc::unknown_topic_or_partition && written == 0) {
-    awaits_topic_ = true;
-    return false;
+  error unknown = find_topic(admin, written > 0);
+  // A new topic must have its limit before it gets the record, because retention may run at any moment.
+  const bool is_missing = unknown == broker_errc::unknown_topic_or_partition && written == 0;
+  if (is_missing && may_create_topic_) {
+    unknown = client::tool_admin::ask_for_auto_creation(*admin, topic_);
+    if (!unknown) unknown = find_topic(admin, true);
   }
+  if (unknown == client_errc::closed) throw error(unknown);
   if (unknown) {
     warn_once("its retention.ms cannot be read", unknown);
     kept_ms_ = INT64_MAX;
-    return true;
+    return;
   }
   if (is_refused_as_negative(record.timestamp)) throw refused_timestamp(record, negative_refusal_);
   const timestamp_ms now = wall_clock_now();
   const std::int64_t age = age_of(record.timestamp, now);
-  if (age <= kept_ms_ || age > accepted_ms_) return true;  // the broker keeps the record, or rejects it
+  if (age <= kept_ms_ || age > accepted_ms_) return;  // the broker keeps the record, or rejects it
 
-  std::string context = was_sent ? "the record was sent, but " : "";
+  std::string context;
   if (is_own_topic(admin, written)) {
     const error failure = raise(admin, age);
-    if (!failure && was_sent && !has_only(admin, UINT64_MAX))
-      throw refused_timestamp(record, "retention may have deleted the record from topic " + topic_ + "; send it again");
-    if (!failure) return true;
+    if (!failure) return;
     origin_ = origin::others;
-    context += "the limit of the new topic cannot be raised (" + failure.message() + "): ";
+    context = "the limit of the new topic cannot be raised (" + failure.message() + "): ";
   }
   rule_.emplace(topic_, partitions_, kept_ms_);
   if (const error failure = rule_->look_up(admin, now)) warn_once("its recent records cannot be looked up", failure);
   if (is_lost(record, *rule_)) throw refused_timestamp(record, context + describe_loss(record, age));
   (void)admit(record);
-  return true;
 }
 
 error retention_watch::read_topic(admin_session& admin) {
@@ -131,10 +132,10 @@ error retention_watch::read_topic(admin_session& admin) {
   return {};
 }
 
-error retention_watch::find_topic(admin_session& admin, std::uint64_t written) {
+error retention_watch::find_topic(admin_session& admin, bool should_exist) {
   error failure = read_topic(admin);
-  if (written == 0) origin_ = origin::others;
-  if (written == 0 && failure == broker_errc::unknown_topic_or_partition) {
+  if (!should_exist) origin_ = origin::others;
+  if (!should_exist && failure == broker_errc::unknown_topic_or_partition) {
     // Only the controller is sure to know all topics. It looks for the name before it applies a policy.
     error trial;
     const std::vector<topic_result> results = admin->create_topics({{.name = topic_}}, true, trial);
@@ -178,8 +179,15 @@ error retention_watch::raise(admin_session& admin, std::int64_t age) {
   print_warning("produce", "the new topic " + topic_ + " gets retention.ms=" + value + ", because its records exceed " +
                                std::to_string(kept_ms_) + "; lower it with configs set when they are no longer needed");
   margin_ms_ = margin;
-  kept_ms_ = limit < 0 ? INT64_MAX : limit;
+  await_limit(admin, limit < 0 ? INT64_MAX : limit);
   return {};
+}
+
+void retention_watch::await_limit(admin_session& admin, std::int64_t kept_ms) {
+  const auto deadline = std::chrono::steady_clock::now() + cluster_.timeout;
+  while (!read_topic(admin) && kept_ms_ != kept_ms && std::chrono::steady_clock::now() < deadline)
+    interrupted_.wait_until(std::chrono::steady_clock::now() + std::chrono::milliseconds(20));
+  kept_ms_ = kept_ms;
 }
 
 std::optional<std::int32_t> retention_watch::partition_of(const message& record) const {

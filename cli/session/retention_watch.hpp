@@ -23,7 +23,7 @@ class refused_timestamp : public std::runtime_error {
   std::uint64_t opaque;
 };
 
-/// Applies retention_rule to the records of one producer for one topic. If these records have created the topic, it
+/// Applies retention_rule to the records of one producer for one topic. If this producer has created the topic, it
 /// raises the limit instead. What it cannot find out causes a warning. Not thread-safe.
 class retention_watch {
  public:
@@ -44,9 +44,9 @@ class retention_watch {
   /// will do for the record, but only some would keep it, this chooses one of those.
   [[nodiscard]] bool admit(message& record);
   /// Like admit(), but asks the cluster, and throws refused_timestamp or kafka::error. `written` records of this
-  /// producer were delivered, and no others are on their way. Returns false if the topic does not exist: call it again
-  /// when the record has created it.
-  [[nodiscard]] bool check(message& record, std::uint64_t written);
+  /// producer were delivered, and no others are on their way. If the topic is missing, it first lets the brokers create
+  /// it, as the record would.
+  void check(message& record, std::uint64_t written);
 
  private:
   /// Who has created the topic.
@@ -63,11 +63,13 @@ class retention_watch {
   /// Reads the topic's partitions and settings. Returns why they are unknown.
   [[nodiscard]] error read_topic(admin_session& admin);
   /// Like read_topic(), but waits for a broker that does not know an existing topic yet, and notes a missing one.
-  [[nodiscard]] error find_topic(admin_session& admin, std::uint64_t written);
+  [[nodiscard]] error find_topic(admin_session& admin, bool should_exist);
   [[nodiscard]] bool is_own_topic(admin_session& admin, std::uint64_t written);
   /// Whether the topic has all its records, and at most `count`.
   [[nodiscard]] bool has_only(admin_session& admin, std::uint64_t count) const;
   [[nodiscard]] error raise(admin_session& admin, std::int64_t age);
+  /// Brokers apply a setting a moment after the controller has accepted it. Until then, they could delete a record.
+  void await_limit(admin_session& admin, std::int64_t kept_ms);
   /// Nothing if the partitioner may choose any.
   [[nodiscard]] std::optional<std::int32_t> partition_of(const message& record) const;
   [[nodiscard]] bool is_lost(const message& record, const retention_rule& rule) const;
@@ -79,6 +81,7 @@ class retention_watch {
   std::string topic_;
   compression codec_;
   partitioning partitioner_;
+  bool may_create_topic_;
   interrupts& interrupted_;
 
   origin origin_ = origin::others;
@@ -96,8 +99,6 @@ class retention_watch {
   std::size_t placed_ = 0;
   /// What the limit was last raised by, beyond the age of a record.
   std::optional<std::int64_t> margin_ms_;
-  /// Whether check() has let a record through to create the topic, and has not judged it yet.
-  bool awaits_topic_ = false;
   bool has_warned_ = false;
 };
 

@@ -232,6 +232,52 @@ TEST_CASE_METHOD(distant_transaction, "an open transaction after a range of time
   CHECK_THAT(said, Catch::Matchers::Contains("warning: stopped before an open transaction in times:0"));
 }
 
+TEST_CASE_METHOD(distant_transaction, "a transaction marker does not end a range of time") {
+  cluster.create_topic("times", 1);
+  producer writer({.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "job"});
+  writer.init_transactions();
+  const auto send = [&writer](const char* value) {
+    writer.begin();
+    writer.send({.topic = "times", .value = value, .timestamp = 1'600'000'000'000});
+  };
+  for (const char* value : {"a", "b"}) {
+    send(value);
+    writer.commit();
+  }
+  CHECK(run({"consume", "times", "-o", "@2020-01-01:2021-01-01", "--assume-ordered"}) == "a\nb\n");
+  CHECK_FALSE(failure);
+  send("hidden");
+  CHECK(run({"consume", "times", "-o", "@2020-01-01:2021-01-01"}) == "a\nb\n");
+  CHECK(failure == client_errc::timed_out);
+}
+
+TEST_CASE_METHOD(distant_transaction,
+                 "consume skips the first records where it can, before it fails at a transaction") {
+  cluster.create_topic("long", 1);
+  cluster.append("long", 0, {{.value = "1"}, {.value = "2"}, {.value = "3"}});
+  const producer writer = open();
+  CHECK(consume({"long", "-o", "+2", "-e"}) == "3\n");
+  CHECK_THAT(failure.message(), Catch::Matchers::Contains("an open transaction hides"));
+}
+
+TEST_CASE_METHOD(two_brokers, "produce raises the limit of its new topic before it sends an old record") {
+  std::atomic<bool> is_raised = false;
+  cluster.control(api_key::incremental_alter_configs, [&is_raised](fake_request& one) {
+    is_raised = true;
+    return one.pass();
+  });
+  cluster.control(api_key::produce, [&](fake_request& one) {
+    if (!is_raised) ++requests;
+    return one.pass();
+  });
+  const scratch_folder folder;
+  run({"produce", "new", "--json", "-q", folder.write("input", R"({"value":"d","timestamp":1000})")});
+  cluster.remove_all_controls();
+  CHECK_FALSE(failure);
+  CHECK(is_raised);
+  CHECK(requests == 0);
+}
+
 TEST_CASE_METHOD(two_brokers, "a range of time says what is left to scan, and --assume-ordered leaves that out") {
   cluster.create_topic("times", 1);
   cluster.append("times", 0, {{.value = "in", .timestamp = 1'600'000'000'000}});

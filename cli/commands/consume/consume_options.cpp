@@ -158,8 +158,8 @@ void declare_choice(const command& consume, consume_options& options, consume_wo
               "of a range is exclusive. A range of two times prints only records with timestamps in it, and reads to "
               "the current end to find them. With a group, it stops before the first later record.");
   consume.flag("--assume-ordered", options.assumes_order,
-               "End a range of two times where the broker's index puts its end, instead of scanning the rest of each "
-               "partition. This misses records of the range that were written after a later one.");
+               "End a range of two times at the first later record of each partition, instead of scanning the "
+               "rest. This misses records of the range that were written after a later one.");
   consume.flag("--from-beginning", given.from_beginning, "Same as --from oldest").hidden();
   consume.repeatable("-p,--partition", options.partitions, "Read only these partitions, such as 0,2 (default: all)")
       .split_at(',')

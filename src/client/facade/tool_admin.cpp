@@ -37,6 +37,14 @@ std::map<std::string, topic_description> tool_admin::describe_topics_at(admin& c
   return topics_in(response, "broker " + std::to_string(broker));
 }
 
+error tool_admin::ask_for_auto_creation(admin& client, const std::string& topic) {
+  constexpr std::int32_t any_broker = -1;
+  protocol::metadata_request request = metadata_of({topic});
+  request.allow_auto_topic_creation = true;
+  protocol::metadata_response response;
+  return ask_one_broker(client, any_broker, 4, request, response);
+}
+
 // The current leader epoch ends where the log does.
 std::vector<offset_result> tool_admin::log_ends(admin& client, const std::vector<topic_description>& topics) {
   std::map<std::int32_t, protocol::offset_for_leader_epoch_request> requests;
