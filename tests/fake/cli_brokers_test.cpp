@@ -221,8 +221,8 @@ TEST_CASE_METHOD(distant_transaction, "consume prints the sorted records before 
 
 TEST_CASE_METHOD(distant_transaction, "an open transaction after a range of time causes only a warning") {
   cluster.create_topic("times", 1);
-  cluster.append("times", 0, {{.value = "in", .timestamp = 1'600'000'000'000}});
-  cluster.append("times", 0, {{.value = "after", .timestamp = 1'700'000'000'000}});
+  cluster.append("times", 0, {{.timestamp = 1'600'000'000'000, .value = "in"}});
+  cluster.append("times", 0, {{.timestamp = 1'700'000'000'000, .value = "after"}});
   producer writer = open();
   writer.send("times", "", "hidden");
   std::string printed;
@@ -280,9 +280,9 @@ TEST_CASE_METHOD(two_brokers, "produce raises the limit of its new topic before 
 
 TEST_CASE_METHOD(two_brokers, "a range of time says what is left to scan, and --assume-ordered leaves that out") {
   cluster.create_topic("times", 1);
-  cluster.append("times", 0, {{.value = "in", .timestamp = 1'600'000'000'000}});
-  for (int count = 0; count < 30; ++count) cluster.append("times", 0, {{.value = "-", .timestamp = 1'700'000'000'000}});
-  cluster.append("times", 0, {{.value = "late", .timestamp = 1'600'000'000'000}});
+  cluster.append("times", 0, {{.timestamp = 1'600'000'000'000, .value = "in"}});
+  for (int count = 0; count < 30; ++count) cluster.append("times", 0, {{.timestamp = 1'700'000'000'000, .value = "-"}});
+  cluster.append("times", 0, {{.timestamp = 1'600'000'000'000, .value = "late"}});
   cluster.control(api_key::fetch, [this](fake_request& one) {
     ++requests;
     return one.delay(std::chrono::milliseconds(200));
