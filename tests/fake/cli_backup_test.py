@@ -412,7 +412,7 @@ class Restores(BackupTest):
     def test_a_restore_into_an_emptied_topic_continues_too(self):
         self.save(b"a\nb\nc\n")
         self.apply(topic("t"))
-        self.out("produce", "t", "--json", stdin=OLD_RECORD + self.saved_lines()[0])
+        self.out("produce", "t", "--json", stdin=b'{"value":"deleted"}\n' + self.saved_lines()[0])
         self.out("records", "delete", "t", "--before", "1", "--yes")
         self.command("restore")
         self.assertEqual(self.out("consume", "t", "-e"), b"a\nb\nc\n")

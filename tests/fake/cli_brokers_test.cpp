@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <future>
 #include <memory>
+#include <sstream>
 #include <thread>
 #include <utility>
 
@@ -380,11 +381,11 @@ TEST_CASE_METHOD(two_brokers, "consume -e reads on if compaction has removed a r
                  {{.key = "a", .value = "old"}, {.key = "b", .value = "old"}, {.key = "c", .value = "old"}});
   cluster.control(api_key::fetch, [this](fake_request& one) {
     if (requests++ > 0) return one.pass();
-    cluster.append("keyed", 0, {{.key = "b", .value = "new"}});
+    for (const char* key : {"b", "d"}) cluster.append("keyed", 0, {{.key = key, .value = "new"}});
     cluster.compact("keyed", 0);
     return one.pass();
   });
-  CHECK(run({"consume", "keyed", "-e", "-f", "%k=%s "}) == "a=old c=old b=new ");
+  CHECK(run({"consume", "keyed", "-e", "-f", "%k=%s "}) == "a=old c=old b=new d=new ");
 }
 
 TEST_CASE_METHOD(two_brokers, "consume -e fails if compaction stays ahead of it") {
@@ -430,11 +431,14 @@ TEST_CASE_METHOD(two_brokers, "groups lag --time reads on in the other partition
   cluster.control(api_key::fetch, [](fake_request& one) {
     return one.node() == 2 ? one.swallow() : one.delay(std::chrono::milliseconds(900));
   });
-  const std::string printed = run({"groups", "lag", "--time", "--json", "--timeout", "2"});
+  std::istringstream rows(run({"groups", "lag", "--time", "--timeout", "2"}));
   CHECK(failure == client_errc::timed_out);
-  const std::size_t first_unknown = printed.find(R"("lag_seconds":null)");
-  CHECK(first_unknown > printed.find(R"("other")"));
-  CHECK(first_unknown != std::string::npos);
+  int times = 0;
+  for (std::string row; std::getline(rows, row);) {
+    const bool is_healthy = row.find("\tt\t0\t") != std::string::npos;
+    if (is_healthy && !row.ends_with('-')) ++times;
+  }
+  CHECK(times == groups);
 }
 
 TEST_CASE_METHOD(two_brokers, "produce of a file without timestamps looks up no settings") {

@@ -450,9 +450,9 @@ TEST_CASE_METHOD(two_clusters, "produce does not take a topic for its own that s
     });
   }
   SECTION("at the same moment") {
-    records = 2;
+    records = 1;
     target.control(
-        api_key::produce,
+        api_key::describe_configs,
         [this](fake_request& one) {
           target.append("t", 0, {{.timestamp = 1000, .value = "X"}});
           return one.delay(std::chrono::milliseconds(1));

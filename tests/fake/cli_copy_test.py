@@ -12,6 +12,8 @@ from schema_test_case import SchemaTest, frame, main
 
 
 class TwoClusters(SchemaTest):
+    fake_options = ()  # the source must not keep records longer than the target
+
     def setUp(self):
         super().setUp()
         self.target = self.new_cluster()

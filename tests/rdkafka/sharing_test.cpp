@@ -339,8 +339,7 @@ TEST_CASE("acknowledgements and their results keep the same offset of different 
   CHECK(called_back == polled);
 }
 
-TEST_CASE("closing a share consumer fails if it cannot tell whether the group skips a record that it releases") {
-  const bool is_denied = GENERATE(true, false);
+TEST_CASE("closing a share consumer releases a redelivered record without asking for the delivery limit again") {
   const shared_cluster in(1);
   const auto member = in.member();
   REQUIRE(rd_kafka_share_acknowledge_type(member.get(), rd_kafka_messages_get(next_batch(member).get(), 0),
@@ -348,10 +347,9 @@ TEST_CASE("closing a share consumer fails if it cannot tell whether the group sk
   const batch again = next_batch(member);
   REQUIRE(offsets_in(again) == offsets{0});
   constexpr std::int16_t describe_configs = 32;
-  if (is_denied)
-    rd_kafka_mock_push_request_errors(in.brokers.get(), describe_configs, 1,
-                                      RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED);
-  CHECK((code_taken(rd_kafka_share_consumer_close(member.get())) != no_error) == is_denied);
+  rd_kafka_mock_push_request_errors(in.brokers.get(), describe_configs, 1,
+                                    RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED);
+  CHECK(code_taken(rd_kafka_share_consumer_close(member.get())) == no_error);
 }
 
 TEST_CASE("destroying a share consumer sends its acknowledgements only if it also closes") {

@@ -24,7 +24,7 @@ std::string other_value(const client::config_row<Config>& row) {
   if (row.min == row.max) return "x";
   return standard == std::to_string(row.max) || standard == "default"
              ? std::to_string(std::max<std::int64_t>(row.min, 7))
-             : std::to_string(std::atoll(standard.c_str()) + 1);
+             : std::to_string(std::max<std::int64_t>(row.min, std::atoll(standard.c_str()) + 1));
 }
 
 template <class Config, class Owner>
