@@ -103,7 +103,9 @@ struct uuid {
   [[nodiscard]] constexpr bool is_zero() const noexcept { return *this == uuid{}; }
   /// Kafka's text form: URL-safe base64 of the 16 bytes without padding, 22 characters.
   [[nodiscard]] std::string str() const;
-  /// The inverse of str(). Empty if `text` is not 22 characters of URL-safe base64.
+  /// The form of RFC 9562, as in Avro and JSON: lower-case hexadecimal digits in five groups, 36 characters.
+  [[nodiscard]] std::string hyphenated() const;
+  /// The inverse of str() and of hyphenated(), whose digits may have either case. Empty for any other text.
   [[nodiscard]] static std::optional<uuid> parse(std::string_view text) noexcept;
 
   friend constexpr auto operator<=>(const uuid&, const uuid&) noexcept = default;

@@ -4,6 +4,7 @@
 #include <ostream>
 
 #include "base/syntax/base64.hpp"
+#include "base/text.hpp"
 
 namespace kafka {
 
@@ -13,6 +14,29 @@ constexpr std::size_t uuid_text_size = 22;
 
 constexpr std::string_view compression_names[] = {"none", "gzip", "snappy", "lz4", "zstd"};
 
+constexpr std::size_t hyphenated_size = 36;
+
+constexpr bool follows_hyphen(std::size_t byte_index) noexcept {
+  return byte_index == 4 || byte_index == 6 || byte_index == 8 || byte_index == 10;
+}
+
+/// `text` must have `hyphenated_size` characters.
+std::optional<uuid> parse_hyphenated(std::string_view text) noexcept {
+  uuid out;
+  for (std::size_t index = 0; index < out.bytes.size(); ++index) {
+    if (follows_hyphen(index)) {
+      if (text.front() != '-') return std::nullopt;
+      text.remove_prefix(1);
+    }
+    const std::optional<unsigned> high = hex_value(text[0]);
+    const std::optional<unsigned> low = hex_value(text[1]);
+    if (!high || !low) return std::nullopt;
+    out.bytes[index] = static_cast<std::uint8_t>((*high << 4U) | *low);
+    text.remove_prefix(2);
+  }
+  return out;
+}
+
 }  // namespace
 
 std::string uuid::str() const {
@@ -21,7 +45,18 @@ std::string uuid::str() const {
   return out;
 }
 
+std::string uuid::hyphenated() const {
+  std::string out;
+  out.reserve(hyphenated_size);
+  for (std::size_t index = 0; index < bytes.size(); ++index) {
+    if (follows_hyphen(index)) out.push_back('-');
+    append_hex_byte(out, bytes[index]);
+  }
+  return out;
+}
+
 std::optional<uuid> uuid::parse(std::string_view text) noexcept {
+  if (text.size() == hyphenated_size) return parse_hyphenated(text);
   if (text.size() != uuid_text_size || text.find_first_of("+/=") != std::string_view::npos) return std::nullopt;
   struct {  // in place of a string, which would allocate
     uuid id;
