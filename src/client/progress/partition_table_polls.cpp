@@ -25,6 +25,14 @@ std::optional<std::int64_t> first_abandoned(const open_poll& poll, const topic_p
   return found->second.offset;
 }
 
+/// Whether a consumer that closes must commit none of these records, although no iteration over them has ended early.
+bool is_unprocessed_at_close(const iteration_mark& mark) noexcept {
+  // Records that were only counted are processed once the application asks for more, but not if it closes.
+  if (!mark.has_begun()) return true;
+  // The iteration may only have collected them, for a write that has then thrown.
+  return mark.is_finished() && mark.was_unwound();
+}
+
 }  // namespace
 
 void partition_table::hand_out(records& polled) {
@@ -41,13 +49,11 @@ bool partition_table::has_open_polls() const noexcept {
 }
 
 void partition_table::mark_processed(next_step next) {
-  if (is_last_poll_unfinished()) {
-    // Records that were only counted are processed once the application asks for more, but not if it closes.
-    if (next == next_step::close && !last_poll_.mark->has_begun()) {
-      withdraw(all());
-    } else {
-      keep_last_poll_open();
-    }
+  const bool has_last_poll = last_poll_.mark != nullptr;
+  if (next == next_step::close && has_last_poll && is_unprocessed_at_close(*last_poll_.mark)) {
+    withdraw(all());
+  } else if (is_last_poll_unfinished()) {
+    keep_last_poll_open();
   }
   last_poll_.mark.reset();
   ++processed_round_;
@@ -85,7 +91,7 @@ bool partition_table::update_open_poll(open_poll& poll, next_step next) {
     return !poll.partitions.empty();
   }
   // Its entries stay in the partitions, so that the last commit stays before all its records.
-  if (next == next_step::close && !mark.has_begun()) return false;
+  if (next == next_step::close && is_unprocessed_at_close(mark)) return false;
   poll.passed = passed;
 
   const bool is_read_again = is_over && next != next_step::close;

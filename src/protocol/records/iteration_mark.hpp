@@ -40,7 +40,9 @@ class iteration_mark {
   /// The same, with the record at which the iterator has stopped if that was read.
   [[nodiscard]] std::size_t reached() const noexcept { return (steps() + 1) / 2; }
   /// False while the records were at most counted, unless an exception has destroyed them before their iteration.
-  [[nodiscard]] bool has_begun() const noexcept { return steps() > 0 || was_unwound_.load(std::memory_order_relaxed); }
+  [[nodiscard]] bool has_begun() const noexcept { return steps() > 0 || was_unwound(); }
+  /// Whether an exception has destroyed the records.
+  [[nodiscard]] bool was_unwound() const noexcept { return was_unwound_.load(std::memory_order_relaxed); }
   [[nodiscard]] bool is_finished() const noexcept { return passed() == count_; }
   /// Once this holds, the other values are final.
   [[nodiscard]] bool is_destroyed() const noexcept { return is_destroyed_.load(std::memory_order_acquire); }

@@ -171,7 +171,7 @@ records::iterator records::begin() const {
 
 void client::iteration_mark::end(std::vector<record_chunk>& chunks) noexcept {
   const std::lock_guard lock(mutex_);
-  if (steps() == 0) was_unwound_ = std::uncaught_exceptions() > exceptions_before_;
+  was_unwound_ = std::uncaught_exceptions() > exceptions_before_;
   if (has_begun() && !is_finished()) kept_ = std::move(chunks);
   chunks_ = kept_;
   is_destroyed_.store(true, std::memory_order_release);
