@@ -122,7 +122,7 @@ error producer_engine::no_partition(const topic_route& route, const message& rec
                                              " partitions, so there is no partition " + std::to_string(partition)};
 }
 
-error producer_engine::why_impossible(const message& record) const {
+error producer_engine::why_impossible(const send_permit& permit, const message& record) const {
   if (record.topic.empty()) return {client_errc::invalid_argument, "the record's topic name is empty"};
   if (record.topic.size() > topic_name_max) {
     return {client_errc::invalid_argument, "the topic name is " + std::to_string(record.topic.size()) +
@@ -137,15 +137,15 @@ error producer_engine::why_impossible(const message& record) const {
   }
   if (record.timestamp < -1 && !records_.rules().allows_negative_timestamps)
     return why_refused({accumulator::append_status::impossible_time}, record);
-  if (records_.exceeds_limit(record)) return why_refused({accumulator::append_status::too_large}, record);
+  if (records_.exceeds_limit(record, permit)) return why_refused({accumulator::append_status::too_large}, record);
   return {};
 }
 
-engine_status producer_engine::without_route(const message& record, const topic_route* route, steady_time since,
-                                             error& failure) const {
+engine_status producer_engine::without_route(const send_permit& permit, const message& record, const topic_route* route,
+                                             steady_time since, error& failure) const {
   if (records_.is_closed()) {
     failure = producer_closed();
-  } else if (error impossible = why_impossible(record)) {
+  } else if (error impossible = why_impossible(permit, record)) {
     failure = std::move(impossible);
   } else if (route && is_refusal(route->failure) && route->failure_as_of >= since) {
     failure = route->failure;
@@ -160,12 +160,13 @@ engine_status producer_engine::without_route(const message& record, const topic_
   return engine_status::failed;
 }
 
-producer_engine::destination producer_engine::find_destination(std::span<const message> records, steady_time since,
+producer_engine::destination producer_engine::find_destination(const send_permit& permit,
+                                                               std::span<const message> records, steady_time since,
                                                                engine_status& status, error& failure) const {
   const std::string_view topic = records.front().topic;
   const topic_route* route = routes_.route_to(topic);
   const auto look_up = [&]() -> destination {
-    status = without_route(records.front(), route, since, failure);
+    status = without_route(permit, records.front(), route, since, failure);
     return {};
   };
   if (!route || route->queues.empty()) return look_up();
@@ -230,7 +231,7 @@ void producer_engine::append_counting(const send_permit& permit, std::span<const
   while (out.count < records.size()) {
     // Records for the same partition are appended under one lock.
     const std::span<const message> rest = records.subspan(out.count);
-    const destination to = find_destination(rest, since, out.status, failure);
+    const destination to = find_destination(permit, rest, since, out.status, failure);
     if (!to.queue) return;
     if (has_waiting_ && permit.sender == no_sender && would_overtake(*to.queue)) {
       out = {engine_status::needs_room, out.count, 0, &to.queue->partition()};

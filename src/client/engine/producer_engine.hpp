@@ -346,13 +346,13 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
     /// How many of the records, from the first on, go to this queue.
     std::size_t count = 0;
   };
-  [[nodiscard]] destination find_destination(std::span<const message> records, steady_time since, engine_status& status,
-                                             error& failure) const;
+  [[nodiscard]] destination find_destination(const send_permit& permit, std::span<const message> records,
+                                             steady_time since, engine_status& status, error& failure) const;
   /// For a record whose topic or partition is not known: needs_topic, or `failed` if a look-up would not help.
-  [[nodiscard]] engine_status without_route(const message& record, const topic_route* route, steady_time since,
-                                            error& failure) const;
+  [[nodiscard]] engine_status without_route(const send_permit& permit, const message& record, const topic_route* route,
+                                            steady_time since, error& failure) const;
   /// Why no cluster would accept the record, if the record alone shows that.
-  [[nodiscard]] error why_impossible(const message& record) const;
+  [[nodiscard]] error why_impossible(const send_permit& permit, const message& record) const;
   /// The error for a missing topic or partition; no error while it may still appear.
   [[nodiscard]] error why_missing(const message& record);
   [[nodiscard]] error no_partition(const topic_route& route, const message& record, std::int32_t partition) const;

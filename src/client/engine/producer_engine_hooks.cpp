@@ -66,7 +66,7 @@ engine_status producer_engine::check_before_hook(const send_permit& permit, cons
   }
   const topic_route* const route = routes_.route_to(record.topic);
   if (!route || std::cmp_less_equal(route->queues.size(), record.partition.value_or(0))) {
-    return without_route(record, route, steady_time::min(), failure);
+    return without_route(permit, record, route, steady_time::min(), failure);
   }
   if (has_waiting_ &&
       would_overtake(*route->queues[static_cast<std::size_t>(std::max(record.partition.value_or(0), 0))]))

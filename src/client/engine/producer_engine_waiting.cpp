@@ -146,7 +146,7 @@ bool producer_engine::must_wait(std::string_view topic) const {
 producer_engine::taken producer_engine::append_enqueued(const send_permit& permit, const message& record,
                                                         delivery_callback& done, steady_time since, error& failure) {
   try {
-    return append_admitted(permit, {&record, 1}, &done, false, failure, since);
+    return append_admitted(permit, {&record, 1}, &done, /*urgent=*/permit.is_letter, failure, since);
   } catch (const std::exception& thrown) {
     failure = {client_errc::handler_failed, std::string("the partitioner threw an exception: ") + thrown.what()};
   } catch (...) {
@@ -186,6 +186,7 @@ std::uint64_t producer_engine::enqueue_as_is(const send_permit& permit, const me
   if (copy) {
     copy->done = std::exchange(done, nullptr);
     copy->permit.watch = permit.watch;
+    copy->permit.is_letter = permit.is_letter;
     if (record.timestamp == -1) copy->kept.record.timestamp = wall_clock_ms();
   }
   const std::lock_guard lock(mutex_);

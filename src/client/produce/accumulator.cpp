@@ -69,10 +69,10 @@ KAFKA_NEVER_INLINE accumulator::append_status take_back(producer_batch& batch, a
 
 }  // namespace
 
-bool accumulator::exceeds_limit(const message& record) const noexcept {
+bool accumulator::exceeds_limit(const message& record, const send_permit& permit) const noexcept {
   std::size_t least = protocol::batch_overhead + record.key.size() + value_bytes(record);
   for (const header& one : record.headers) least += one.key.size() + one.value.size();
-  return least > limits_.record;
+  return least > record_limit(permit);
 }
 
 accumulator::accumulator(const producer_config& config, buffer_pool& pool, hooks with, const produce_rules& rules)
@@ -115,9 +115,10 @@ accumulator::queue& accumulator::queue_of(std::string_view topic, std::int32_t p
   return *slot;
 }
 
-batch_ptr accumulator::open_batch(queue& in, const message& first, bool alone, append_result& result) {
-  const std::size_t bytes_max = alone ? limits_.record : limits_.batch;
-  if (alone && exceeds_limit(first)) {  // reported before the caller waits for memory
+batch_ptr accumulator::open_batch(queue& in, const message& first, const send_permit& permit, bool alone,
+                                  append_result& result) {
+  const std::size_t bytes_max = alone ? record_limit(permit) : limits_.batch;
+  if (alone && exceeds_limit(first, permit)) {  // reported before the caller waits for memory
     result.status = append_status::too_large;
     return nullptr;
   }
@@ -250,6 +251,7 @@ batch_ptr accumulator::close_early(queue& in, steady_time now) {
 
 KAFKA_ALWAYS_INLINE inline accumulator::append_status accumulator::append_one(queue& to, const message& record,
                                                                               timestamp_ms now, delivery_callback* done,
+                                                                              const send_permit& permit,
                                                                               std::vector<batch_ptr>& full,
                                                                               append_result& result) {
   if (record.timestamp < -1 && !rules_.allows_negative_timestamps) [[unlikely]]
@@ -264,7 +266,7 @@ KAFKA_ALWAYS_INLINE inline accumulator::append_status accumulator::append_one(qu
     }
   }
   const bool alone = capacity_for(record) > limits_.batch;
-  batch_ptr fresh = open_batch(to, record, alone, result);
+  batch_ptr fresh = open_batch(to, record, permit, alone, result);
   if (!fresh) return result.status;
   const auto append_first = [&]() KAFKA_NEVER_INLINE_LAMBDA { return append_to_open(*fresh, record, now, done); };
   if (const auto status = append_first(); status != append_status::appended) {
@@ -295,7 +297,7 @@ accumulator::append_result accumulator::append(queue& to, std::span<const messag
     const producer_batch* before = to.open_.get();
     to.place_ = permit.place;
     for (const message& record : run) {
-      result.status = append_one(to, record, now, done, full, result);
+      result.status = append_one(to, record, now, done, permit, full, result);
       if (result.status != append_status::appended) break;
       ++result.count;
       if (sender == no_sender) continue;
@@ -342,7 +344,7 @@ accumulator::append_result accumulator::append(queue& to, const message& record,
     const bool has_waited = since != never;
     if (has_waited && to.open_ && since >= to.open_->opened_at + to.settings_->linger + open_time(*to.settings_))
       full.push_back(close_early(to, since));
-    result.status = append_one(to, record, record.timestamp, nullptr, full, result);
+    result.status = append_one(to, record, record.timestamp, nullptr, permit, full, result);
     if (result.status == append_status::appended) {
       producer_batch& batch = to.open_ ? *to.open_ : to.closed_.back();
       batch.add_note(record, note);

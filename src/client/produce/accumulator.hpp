@@ -293,7 +293,10 @@ class accumulator {
   }
 
   /// Whether a record is larger than any batch may be, regardless of free memory.
-  [[nodiscard]] bool exceeds_limit(const message& record) const noexcept;
+  [[nodiscard]] bool exceeds_limit(const message& record, const send_permit& permit) const noexcept;
+  [[nodiscard]] std::size_t record_limit(const send_permit& permit) const noexcept {
+    return permit.is_letter ? limits_.letter : limits_.record;
+  }
   [[nodiscard]] const produce_limits& limits() const noexcept { return limits_; }
   [[nodiscard]] const produce_rules& rules() const noexcept { return rules_; }
   /// How long beyond its linger time a batch that is held up accepts records. Its first record may fail so much later
@@ -430,11 +433,12 @@ class accumulator {
 
  private:
   /// `alone`: the batch is for a single record that exceeds the usual size of a batch.
-  [[nodiscard]] batch_ptr open_batch(queue& in, const message& first, bool alone, append_result& result);
+  [[nodiscard]] batch_ptr open_batch(queue& in, const message& first, const send_permit& permit, bool alone,
+                                     append_result& result);
   /// Returns too_large if the record does not fit. Unless it is appended, the batch keeps its content.
   append_status append_to_open(producer_batch& batch, const message& record, timestamp_ms now, delivery_callback* done);
   append_status append_one(queue& to, const message& record, timestamp_ms now, delivery_callback* done,
-                           std::vector<batch_ptr>& full, append_result& result);
+                           const send_permit& permit, std::vector<batch_ptr>& full, append_result& result);
   void close_open(queue& in, steady_time now);
   /// With the lock of the queue: closes the open batch, which the caller has to seal, before it is full of bytes.
   [[nodiscard]] batch_ptr close_early(queue& in, steady_time now);

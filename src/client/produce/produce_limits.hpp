@@ -15,6 +15,8 @@ struct produce_limits {
   std::size_t record = 0;
   /// The limit for a request with several batches, which count with their size after compression.
   std::size_t request = 0;
+  /// Replaces `record` for a dead letter. Its record has been in a topic, and the consumer cannot go on without it.
+  std::size_t letter = 0;
 };
 
 /// The limits that result from batch.size, max.request.size and the kind of cluster.

@@ -43,6 +43,9 @@ class send_permit {
   /// The observer of the record that is being sent. The record's callback owns the observer. Copies of the permit do
   /// not get it.
   record_watch* watch = nullptr;
+  /// The record is a dead letter: it does not linger, and produce_limits::letter applies. Copies of the permit do not
+  /// get it.
+  bool is_letter = false;
 
  private:
   static constexpr std::uint64_t revoked = std::uint64_t{1} << 63U;

@@ -25,7 +25,11 @@ namespace kafka::client {
         (*owned)({client_errc::closed, "the producer was destroyed"});
     });
     const auto finish = [once](const delivery_result& result) { std::exchange(*once, nullptr)(result.error()); };
-    if (const auto alive = weak.lock()) alive->enqueue(letter, finish, limit_of_operations(alive->config()));
+    const auto alive = weak.lock();
+    if (!alive) return;
+    send_permit permit = alive->admit();
+    permit.is_letter = true;
+    alive->enqueue(permit, letter, finish, limit_of_operations(alive->config()));
   };
   const auto hold = [weak = std::weak_ptr(engine), origin = process_origin()] {
     const auto alive = origin.is_inherited() ? nullptr : weak.lock();
