@@ -169,6 +169,8 @@ struct share_metrics {
   std::uint64_t io_thread_cpu_us = 0;
   /// Also counts the retries that a share consumer makes without a policy.
   failure_counts failures = {};
+  /// The partitions with records that failure_policy::letter_allowance holds back.
+  std::vector<stall> stalls = {};
 };
 
 }  // namespace kafka

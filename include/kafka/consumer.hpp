@@ -233,8 +233,9 @@ class consumer {
   /// Like run(), but passes all records of a poll at once. If the handler throws, the whole batch is read again. If its
   /// iteration ends early, so are the records that it has not reached. If one call takes longer than max_poll_interval,
   /// the consumer loses its partitions and the batch is read again. After a call that took more than a quarter of
-  /// max_poll_interval, batches become smaller. With consumer_config::on_failure, a failed batch is retried in batches
-  /// of one record, and only these use up attempts. The batch's stop token is triggered by any of its partitions.
+  /// max_poll_interval, batches become smaller. With consumer_config::on_failure, a failed batch is retried in halves,
+  /// down to the record that fails, and only single records use up attempts. The batch's stop token is triggered by any
+  /// of its partitions.
   void run_batches(const loop_handler<void, const records&>& handler, std::stop_token stop = {},
                    const std::function<void(const error& failure)>& on_error = {});
   void run_batches(const loop_handler<void, const records&>& handler, error& failure, const std::stop_token& stop = {},
@@ -381,7 +382,8 @@ class consumer {
   /// listener may call it, too. If the commit has not succeeded shortly before `timeout` expires, the consumer leaves
   /// without it, so the next owners of its partitions read some records again. Returns the error of that commit, or of
   /// a loop's last one, unless a rebalance or a deleted topic is the reason. If a listener throws, that is the error.
-  /// In a handler, the current record or batch is not committed.
+  /// In a handler, the current record or batch is not committed. Nor is the last poll if an exception has destroyed its
+  /// records after their iteration.
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:

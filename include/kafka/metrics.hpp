@@ -36,7 +36,8 @@ struct summary {
 };
 
 /// A partition or group that has made no progress for a second or more, although there may be records to read or to
-/// write, or a group to join. After ten seconds a consumer also reports it as an error.
+/// write, or a group to join. After ten seconds a consumer also reports it as an error. A partition counts at once
+/// if failure_policy::letter_allowance holds back one of its records.
 struct stall {
   /// Without a topic: the group of the consumer.
   topic_partition partition;

@@ -39,6 +39,7 @@ kafka_sources(asio_kafka_consumer_fast GROUP loops
   loops/parallel/parallel_loop_partitions.cpp
   loops/parallel/parallel_loop_polling.cpp
   loops/parallel/parallel_loop_progress.cpp
+  loops/sequential/batch_calls.cpp
   loops/sequential/consumer_loop.cpp
   loops/sequential/current_poll.cpp
   loops/sequential/failed_partitions.cpp
@@ -48,6 +49,9 @@ kafka_sources(asio_kafka_consumer_fast GROUP loops
 kafka_sources(asio_kafka_consumer_cold GROUP failures
   progress/failure_rules.cpp
   progress/letter.cpp)
+# Each consumer has one, but only its loops need the failure rules.
+kafka_sources(asio_kafka_consumer_cold GROUP letter_allowance
+  progress/letter_allowance.cpp)
 # What uses the application's Asio has its own objects, so that other programs link none of it.
 kafka_sources(asio_kafka_more_async_fast GROUP async
   async/async_operation.cpp

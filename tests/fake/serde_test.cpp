@@ -294,7 +294,8 @@ TEST_CASE_METHOD(serde_server, "what an awaited serde throws tells a failure pol
       FAIL("nothing was thrown");
     } catch (const error&) {
       kafka::client::failure_count count;
-      (void)kafka::client::judge_failure(policy, {}, std::current_exception(), count, 1);
+      kafka::client::letter_allowance allowance(policy);
+      (void)kafka::client::judge_failure(policy, {{}, std::current_exception()}, count, allowance);
     }
     return usual;
   };

@@ -212,7 +212,7 @@ TEST_CASE("a redelivered record that waits for its retry does not keep its batch
   };
   const std::size_t fetched = pinned(job);
   if (is_kept) {
-    const client::share_rules rules{config.on_failure, "g"};
+    const client::share_rules rules{config.on_failure, "g", [] { return steady_time(); }};
     client::share_attempt attempt(rules, job);
     REQUIRE_FALSE(ends_with_letter(attempt, std::make_exception_ptr(std::runtime_error("poison"))));
     user.wait(15s);

@@ -197,7 +197,7 @@ inline client::share_rules letter_rules(int attempts) {
     done(std::exchange(next_letter_result(), std::nullopt).value_or(error()));
   };
   const auto writer = std::make_shared<client::letter_writer>(client::letter_writer{write});
-  return {{.attempts = attempts, .dead_letters = {"dlq", {}, writer}}, "g"};
+  return {{.attempts = attempts, .dead_letters = {"dlq", {}, writer}}, "g", [] { return steady_time(); }};
 }
 
 /// Ends the attempt's handler, and returns whether the record needs a letter.

@@ -463,7 +463,7 @@ constexpr std::array consumer_rows{
     consumer_row{"handler.attempts",
                  "on_failure.attempts",
                  &failure_policy::attempts,
-                 "How often a loop [calls its handler](parallel-processing.md#retries-and-dead-letters) for a record. "
+                 "How often a loop [calls its handler](dead-letters.md) for a record. "
                  "0: once, or in a share group, as often as the group allows.",
                  0,
                  INT32_MAX,
@@ -483,6 +483,15 @@ constexpr std::array consumer_rows{
                  "The longest wait before a failed record is retried.",
                  0,
                  longest,
+                 {},
+                 own},
+    consumer_row{"handler.letter.allowance",
+                 "on_failure.letter_allowance",
+                 &failure_policy::letter_allowance,
+                 "How many [dead letters](dead-letters.md#outages) may be written while no record succeeds. -1: any "
+                 "number.",
+                 -1,
+                 INT32_MAX,
                  {},
                  own},
     consumer_row{"loop.stop.timeout.ms", "stop_timeout", &consumer_config::stop_timeout,

@@ -150,6 +150,7 @@ consumer_metrics consumer_engine::metrics() const {
   out.prefetch_bytes_limit = budget_->window();
   out.prefetch_bytes_max = config_.prefetch_bytes_max;
   out.failures = {failures.retries, failures.waiting, failures.dead_letters};
+  for (stall& held : allowance_.stalls(std::chrono::steady_clock::now())) out.stalls.push_back(std::move(held));
   const std::lock_guard attached(loop_mutex_);
   if (loop_) out.slow_handlers = loop_->slow_handlers(std::chrono::steady_clock::now());
   for (const stall& one : out.slow_handlers) {

@@ -15,6 +15,7 @@
 #include "client/engine/consumer_reader.hpp"
 #include "client/engine/group_inbox.hpp"
 #include "client/progress/commit_schedule.hpp"
+#include "client/progress/letter_allowance.hpp"
 #include "client/progress/loop_signals.hpp"
 #include "client/progress/record_loop.hpp"
 #include "client/runtime/transaction_watch.hpp"
@@ -156,6 +157,11 @@ class consumer_engine final : public consumer_reader {
     std::atomic<std::uint64_t> waiting{0};
     std::atomic<std::uint64_t> dead_letters{0};
   } failures;
+  /// It outlasts a loop, so that a loop that is started again gets no new letters.
+  [[nodiscard]] letter_allowance& allowance() noexcept { return allowance_; }
+  /// Gives each partition a share of what is fetched, until the loop ends. A loop that suspends partitions needs that,
+  /// because their records would otherwise fill prefetch_bytes_max, and have to be dropped.
+  void share_prefetching() noexcept { budget_->set_shared(true); }
   /// For run_parallel, whose polls say nothing about its threads: the share of their capacity that is in use.
   void set_load(double share) { metrics_.set_load(share, true, std::chrono::steady_clock::now()); }
   /// The records of this partition that were read but not processed are read again.
@@ -366,6 +372,7 @@ class consumer_engine final : public consumer_reader {
   std::atomic<bool> may_send_offsets_{false};
   bool is_of_processor_ = false;
   pending_poll async_poll_;
+  letter_allowance allowance_{config_.on_failure};
   /// Keeps the loop alive while another thread asks for its progress. Taken before the loop's lock and the waiter's.
   mutable std::mutex loop_mutex_;
   record_loop* loop_ = nullptr;  // the polling thread changes it, with both locks

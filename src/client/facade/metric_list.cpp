@@ -259,6 +259,8 @@ void for_each_metric(const share_metrics& snapshot, const metric_visitor& visit)
            snapshot.rejected);
   list.add({"kafka_share_consumer_acknowledgements_failed_total", in_records, "Records whose acknowledgement failed."},
            snapshot.failed_decisions);
+  list.add({"kafka_share_consumer_stalls", "{stall}", "Partitions whose failed records are held back."},
+           snapshot.stalls.size());
   list.failures(snapshot.failures,
                 {"kafka_share_consumer_handler_retries_total", "kafka_share_consumer_failed_records_waiting",
                  "kafka_share_consumer_dead_letters_total"});

@@ -20,8 +20,9 @@ struct pending_letter {
   std::uint32_t ticket = 0;
   /// Set on the producer's thread.
   std::atomic<bool> is_acknowledged{false};
-  /// Only for a transactional processor, which sends it itself.
   record content;
+  /// How many writes have met an outage. Only letter_outbox uses it, with its lock.
+  std::uint32_t failed_writes = 0;
 };
 
 /// A record whose handler has failed, and that waits for its retry or for its dead letter. All loops of a consumer
@@ -31,8 +32,12 @@ class failed_record {
   /// consumer_metrics::failures.waiting. It includes this record until end_wait() or the destructor.
   using gauge = std::atomic<std::uint64_t>;
 
-  [[nodiscard]] static failed_record for_retry(failure_count count, steady_time retry_at, gauge& waiting) noexcept {
-    return {state::backing_off, count, retry_at, nullptr, waiting};
+  /// For `hold`, see failure_verdict.
+  [[nodiscard]] static failed_record for_retry(failure_count count, steady_time retry_at, letter_allowance::hold hold,
+                                               gauge& waiting) noexcept {
+    failed_record out(state::backing_off, count, retry_at, nullptr, waiting);
+    out.hold_ = std::move(hold);
+    return out;
   }
   /// For a letter that was passed to the producer.
   [[nodiscard]] static failed_record for_sent_letter(failure_count count, std::shared_ptr<pending_letter> letter,
@@ -93,6 +98,7 @@ class failed_record {
   failure_count count_;
   steady_time due_at_;
   std::shared_ptr<pending_letter> letter_;
+  letter_allowance::hold hold_;
   std::unique_ptr<gauge, decrement> counted_in_;
 };
 

@@ -4,11 +4,20 @@
 #include <algorithm>
 
 #include "base/assertion.hpp"
+#include "base/backoff.hpp"
 #include "client/progress/letter.hpp"
+#include "system/random.hpp"
 
 namespace kafka::client {
 
-void letter_outbox::send(consumer_engine& engine, const topic_partition& source, record content,
+namespace {
+
+/// A write may fail at once, so even a policy without a backoff waits this long before the next.
+constexpr std::chrono::milliseconds resend_backoff_min{100};
+
+}  // namespace
+
+void letter_outbox::send(consumer_engine& engine, const topic_partition& source,
                          const std::shared_ptr<pending_letter>& letter) {
   {
     const std::lock_guard lock(mutex_);
@@ -20,19 +29,45 @@ void letter_outbox::send(consumer_engine& engine, const topic_partition& source,
     self->on_result(*alive, source, letter, failure);
     alive->wake_loop();
   };
-  write_letter(engine.config().on_failure.dead_letters, std::move(content), std::move(done));
+  write_letter(engine.config().on_failure.dead_letters, letter->content, std::move(done));
+}
+
+void letter_outbox::resend_due(consumer_engine& engine) {
+  if (next_resend() == never) return;
+  const steady_time now = after({});
+  while (next_resend() <= now) {
+    std::unique_lock lock(mutex_);
+    const auto due = resends_.extract(resends_.begin());
+    next_resend_ = resends_.empty() ? never : resends_.begin()->first;
+    lock.unlock();
+    if (const auto letter = due.mapped().letter.lock()) send(engine, due.mapped().source, letter);
+  }
+}
+
+void letter_outbox::schedule_resend(const failure_policy& policy, const topic_partition& source,
+                                    const std::shared_ptr<pending_letter>& letter) {
+  const std::chrono::milliseconds first = std::max(policy.backoff, resend_backoff_min);
+  const backoff delays{first, std::max(first, policy.backoff_max)};
+  random_source jitter(system::random_number());
+  resends_.emplace(after(delays.wait(letter->failed_writes, jitter)), resend{source, letter});
+  ++letter->failed_writes;
+  next_resend_ = resends_.begin()->first;
 }
 
 void letter_outbox::on_result(consumer_engine& engine, const topic_partition& source,
                               const std::shared_ptr<pending_letter>& letter, const error& failure) {
   // All of this happens under one lock, so that a loop that finds no letter in flight also finds its result.
   const std::lock_guard lock(mutex_);
-  if (failure) {
-    failure_ = letter_failure(engine.config().on_failure.dead_letters, failure);
-  } else {
+  const failure_policy& policy = engine.config().on_failure;
+  if (!failure) {
     letter->is_acknowledged = true;
     acknowledged_.push_back(letter);
     ++engine.failures.dead_letters;
+  } else if (is_letter_retriable(failure)) {
+    failures_.retried = failure.with_context("a dead letter for " + policy.dead_letters.topic + " is written again");
+    schedule_resend(policy, source, letter);
+  } else {
+    failures_.fatal = letter_failure(policy.dead_letters, failure);
   }
   KAFKA_ASSERT(in_flight_.contains(source), "each letter has one result");
   if (--in_flight_[source] == 0) in_flight_.erase(source);
@@ -54,9 +89,9 @@ std::vector<std::shared_ptr<pending_letter>> letter_outbox::take_acknowledged() 
   return std::exchange(acknowledged_, {});
 }
 
-error letter_outbox::take_failure() {
+letter_outbox::failures letter_outbox::take_failures() {
   const std::lock_guard lock(mutex_);
-  return std::exchange(failure_, {});
+  return std::exchange(failures_, {});
 }
 
 }  // namespace kafka::client

@@ -90,7 +90,8 @@ unfinished_outcome loop_control::on_unfinished(const record_view& failed, const 
                                                std::uint32_t ticket) noexcept try {
   if (!thrown) return {};
   if (may_be_caused_by_stop(stop)) return {};
-  const failure_verdict verdict = judge_failure(engine_.config().on_failure, failed, thrown, count, jitter_seed_++);
+  const failed_call call{.record = failed, .thrown = thrown, .now = after({}), .random = jitter_seed_++};
+  const failure_verdict verdict = judge_failure(engine_.config().on_failure, call, count, allowance_);
   switch (verdict.next) {
     case failure_verdict::step::retry:
       return {.waiting = schedule_retry(failed, verdict, count)};
@@ -109,24 +110,23 @@ failed_record loop_control::schedule_retry(const record_view& failed, const fail
   const steady_time retry_at = after(verdict.wait);
   ++engine_.failures.retries;
   add_report(report_of(failed, verdict.cause, "is retried in " + std::to_string(verdict.wait.count()) + " ms"));
-  return failed_record::for_retry(count, retry_at, engine_.failures.waiting);
+  return failed_record::for_retry(count, retry_at, verdict.hold, engine_.failures.waiting);
 }
 
 failed_record loop_control::start_letter(const record_view& failed, const failure_verdict& verdict, failure_count count,
                                          std::uint32_t ticket) {
   const consumer_config& config = engine_.config();
   const dead_letter_topic& target = config.on_failure.dead_letters;
-  record content = make_letter(target, failed, {config.group_id, count.attempts, verdict.thrown});
   error report = report_of(failed, verdict.cause, "goes to " + target.topic);
   auto letter = std::make_shared<pending_letter>();
   letter->ticket = ticket;
+  letter->content = make_letter(target, failed, {config.group_id, count.attempts, verdict.thrown});
 
   if (letter_sender_ == letter_sender::transaction) {
-    letter->content = std::move(content);
     add_report(std::move(report));
     return failed_record::for_unsent_letter(count, std::move(letter), engine_.failures.waiting);
   }
-  letters_->send(engine_, failed.to_topic_partition(), std::move(content), letter);
+  letters_->send(engine_, failed.to_topic_partition(), letter);
   add_report(std::move(report));
   return failed_record::for_sent_letter(count, std::move(letter), engine_.failures.waiting);
 }
@@ -144,15 +144,20 @@ void loop_control::add_report(error failure) {
 // --- for the polling thread
 
 void loop_control::report(const loop_options::error_handler& on_error) {
+  // A loop that is ending leaves such a record to the partition's next owner.
+  if (next_report() != never && signals_->stopped_at() == never) letters_->resend_due(engine_);
   if (!signals_->has_results) return;
   signals_->has_results = false;
 
   std::unique_lock lock(reports_mutex_);
-  const std::vector<error> reports = std::exchange(reports_, {});
+  std::vector<error> reports = std::exchange(reports_, {});
   has_report_backlog_ = false;
   lock.unlock();
-  const error failed_letter = letters_->take_failure();
+  const letter_outbox::failures failed_letters = letters_->take_failures();
+  if (failed_letters.retried) reports.push_back(failed_letters.retried);
 
+  if (engine_.is_abandoned()) return;
+  if (const std::optional<std::string> line = allowance_.take_log_line()) engine_.config().log(log_level::error, *line);
   for (const error& one : reports) {
     if (engine_.is_abandoned()) return;  // on_error may destroy the consumer
     if (on_error) {
@@ -162,7 +167,7 @@ void loop_control::report(const loop_options::error_handler& on_error) {
     }
   }
   if (engine_.is_abandoned()) return;
-  if (failed_letter) throw error(failed_letter);
+  if (failed_letters.fatal) throw error(failed_letters.fatal);
 }
 
 std::vector<std::shared_ptr<pending_letter>> loop_control::take_acknowledged_letters() {

@@ -73,6 +73,11 @@ class loop_control {
   /// Whether a paused partition, which has waited `since` then, must still wait for its dead letters.
   [[nodiscard]] bool pause_awaits_letters(const topic_partition& partition, steady_time since) const;
 
+  // --- handlers that have finished their records
+
+  /// Not for records that have become dead letters. Call it before the next handler of the same thread starts.
+  void on_processed(std::size_t count = 1) noexcept { allowance_.on_processed(count); }
+
   // --- handlers that have not finished their record
 
   /// Whether an exception may be due to the end of the loop or to a revocation. It then does not count as a failure.
@@ -90,9 +95,11 @@ class loop_control {
 
   // --- for the polling thread
 
-  /// Passes the failures to `on_error`, or to the log. Throws if a dead letter could not be written. Call it before
-  /// each wait for the engine, and take_acknowledged_letters() afterwards.
+  /// Passes the failures to `on_error`, or to the log, and sends the dead letters again that are due. Throws if one can
+  /// never be written. Call it before each wait for the engine, and take_acknowledged_letters() afterwards.
   void report(const loop_options::error_handler& on_error);
+  /// When to call report() again at the latest.
+  [[nodiscard]] steady_time next_report() const noexcept { return letters_->next_resend(); }
   [[nodiscard]] std::vector<std::shared_ptr<pending_letter>> take_acknowledged_letters();
 
  private:
@@ -103,6 +110,7 @@ class loop_control {
   void on_stop_requested();
 
   consumer_engine& engine_;
+  letter_allowance& allowance_ = engine_.allowance();
   const bool takes_token_;
   const letter_sender letter_sender_;
   const bool has_policy_ = is_on(engine_.config().on_failure);

@@ -392,7 +392,8 @@ bool transactional_loop::handle(const transactional_processor::any_handler& hand
   has_sent_ = false;
   checks_output_ = is_retry || is_suspect(record);
   std::exception_ptr thrown;
-  if (before && before->letter()) {
+  const bool is_letter = is_retry && before->letter();
+  if (is_letter) {
     if (!write_letter(before->letter()->content)) return false;
   } else {
     transactional_output output(*this);
@@ -413,7 +414,9 @@ bool transactional_loop::handle(const transactional_processor::any_handler& hand
     }
     thrown = std::make_exception_ptr(why);
   }
-  if (!in_hand_->on_handler_ended(thrown)) {
+  if (is_letter) {
+    in_hand_->on_letter_written();
+  } else if (!in_hand_->on_handler_ended(thrown)) {
     if (!has_sent_) return true;
     give_up({});
     went_back_ = false;  // only the record's partition has to wait

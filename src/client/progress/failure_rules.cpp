@@ -69,6 +69,13 @@ failure_verdict::step step_for(const failure_policy& policy, failure_action acti
   return failure_verdict::step::write_letter;
 }
 
+/// For a record that `action` gives up: whether something else than the record may be at fault.
+bool is_guess(failure_action action, failure_action usual, const error& cause) {
+  if (action == failure_action::retry) return true;
+  if (action != usual) return false;  // the application knows the record
+  return cause == client_errc::incompatible_record;
+}
+
 }  // namespace
 
 bool is_rejected_by_producer(const error& why) noexcept {
@@ -99,23 +106,32 @@ error cause_of(const std::exception_ptr& thrown) {
   }
 }
 
-failure_verdict judge_failure(const failure_policy& policy, const record_view& record, const std::exception_ptr& thrown,
-                              failure_count& count, std::uint64_t random) {
-  failure_verdict out{.thrown = thrown, .cause = cause_of(thrown)};
+failure_verdict judge_failure(const failure_policy& policy, const failed_call& call, failure_count& count,
+                              letter_allowance& allowance) {
+  failure_verdict out{.thrown = call.thrown, .cause = cause_of(call.thrown)};
   if (!is_on(policy)) return out;
-  failure_action action = default_action(out.cause);
+  const std::int32_t attempt = count.attempts + 1;
+  const failure_action usual = default_action(out.cause);
+  failure_action action = usual;
   try {
-    if (policy.classify) action = policy.classify({record, count.attempts + 1, thrown, out.cause, action});
+    if (policy.classify) action = policy.classify({call.record, attempt, call.thrown, out.cause, usual});
   } catch (...) {
     return {.thrown = std::current_exception(), .cause = cause_of(std::current_exception())};
   }
-  // An outage uses up no attempt.
-  if (action != failure_action::wait) ++count.attempts;
 
-  out.next = step_for(policy, action, count.attempts);
+  out.next = step_for(policy, action, attempt);
+  const bool needs_allowance = out.next == failure_verdict::step::write_letter && is_guess(action, usual, out.cause);
+  if (needs_allowance && !allowance.take(call.now)) {
+    action = failure_action::wait;
+    out.next = failure_verdict::step::retry;
+    out.hold = allowance.hold_back(call.record.to_topic_partition(), out.cause, call.now);
+  }
+  // An outage uses up no attempt.
+  if (action != failure_action::wait) count.attempts = attempt;
+
   if (out.next == failure_verdict::step::retry) {
     const backoff delays{policy.backoff, std::max(policy.backoff, policy.backoff_max)};
-    random_source jitter(random);
+    random_source jitter(call.random);
     out.wait = delays.wait(count.failures, jitter);
     ++count.failures;
   }

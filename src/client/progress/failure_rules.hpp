@@ -12,6 +12,9 @@
 #include <kafka/failure_policy.hpp>
 #include <kafka/record.hpp>
 
+#include "base/time.hpp"
+#include "client/progress/letter_allowance.hpp"
+
 namespace kafka::client {
 
 /// What a loop remembers of a record between its attempts.
@@ -33,6 +36,17 @@ struct failure_verdict {
   std::exception_ptr thrown;
   /// The same as an error.
   error cause;
+  /// With `retry`: set if only the allowance has prevented a dead letter. Keep it until the record's next failure.
+  letter_allowance::hold hold = {};
+};
+
+/// A call of a handler that has thrown. Borrows.
+struct failed_call {
+  const record_view& record;
+  const std::exception_ptr& thrown;
+  steady_time now{};
+  /// Chooses the jitter.
+  std::uint64_t random = 0;
 };
 
 /// Returns the exception inside one of Asio's, or null.
@@ -65,10 +79,14 @@ inline std::atomic<exception_unwrapper> asio_unwrapper{nullptr};  // NOLINT(*-av
 }
 
 /// Applies the policy for all loops: a retry, a dead letter or the end of the loop. Share groups then apply their
-/// delivery limit. Updates `count`. `random` chooses the jitter. It calls the application's `classify`, so hold no
-/// lock.
-[[nodiscard]] failure_verdict judge_failure(const failure_policy& policy, const record_view& record,
-                                            const std::exception_ptr& thrown, failure_count& count,
-                                            std::uint64_t random);
+/// delivery limit. Updates `count` and `allowance`. It calls the application's `classify`, so hold no lock.
+[[nodiscard]] failure_verdict judge_failure(const failure_policy& policy, const failed_call& call, failure_count& count,
+                                            letter_allowance& allowance);
+
+/// Whether a dead letter that has failed with `why` may succeed later, without anybody's help.
+[[nodiscard]] inline bool is_letter_retriable(const error& why) noexcept {
+  if (why.underlying_code() == broker_errc::unknown_topic_or_partition) return false;
+  return why.retriable();
+}
 
 }  // namespace kafka::client

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/syntax/utf8.hpp"
+#include "client/progress/letter_styles.hpp"
 #include "protocol/records/header_numbers.hpp"
 #include "system/exception_type.hpp"
 
@@ -44,68 +45,39 @@ failure_text describe(const letter_reason& why) {
   return out;
 }
 
-/// Adds the headers of this style to a copy of the failed record. In each style, the first one names the topic, and the
-/// last one has the message: make_letter() and shorten_letter() rely on that.
-void add_letter_headers(record& copy, letter_headers style, const letter_reason& why) {
-  auto [type, text] = describe(why);
-  const std::string group(why.group);
-  std::string prefix;
-  const auto add = [&](const char* name, std::string value) {
-    copy.headers.emplace_back(prefix + name, std::move(value));
+/// Gives a copy of the failed record the headers of this style. The last one has the message: shorten_letter() relies
+/// on that.
+void set_letter_headers(record& copy, const letter_style& style, const letter_reason& why) {
+  std::erase_if(copy.headers, [&](const auto& one) { return one.first.starts_with(style.prefix); });
+  const auto add = [&](std::string_view name, std::string value) {
+    if (!name.empty()) copy.headers.emplace_back(std::string(style.prefix).append(name), std::move(value));
   };
-  const auto add_origin = [&] {
-    add("topic", copy.topic);
-    add("partition", std::to_string(copy.partition));
-    add("offset", std::to_string(copy.offset));
+  const auto add_number = [&](std::string_view name, auto number) {
+    add(name, style.has_binary_numbers ? protocol::header_number(number) : std::to_string(number));
   };
-  switch (style) {
-    case letter_headers::kafka:
-      prefix = "__dlq.errors.";
-      add_origin();
-      add("group", group);
-      add("delivery.count", std::to_string(why.attempts));
-      add("message", std::move(text));
-      break;
-    case letter_headers::spring:
-      prefix = "kafka_dlt-";
-      add("original-topic", copy.topic);
-      add("original-partition", protocol::header_number(copy.partition));
-      add("original-offset", protocol::header_number(copy.offset));
-      add("original-timestamp", protocol::header_number(copy.timestamp));
-      add("original-timestamp-type",
-          copy.timestamp_type == timestamp_type::create_time ? "CreateTime" : "LogAppendTime");
-      add("original-consumer-group", group);
-      add("exception-fqcn", std::move(type));
-      add("exception-message", std::move(text));
-      break;
-    case letter_headers::connect:
-      prefix = "__connect.errors.";
-      add_origin();
-      add("exception.class.name", std::move(type));
-      add("exception.message", std::move(text));
-      break;
-    case letter_headers::streams:
-      prefix = "__streams.errors.";
-      add_origin();
-      add("exception", std::move(type));
-      add("message", std::move(text));
-      break;
-  }
+  failure_text text = describe(why);
+  add(style.topic, copy.topic);
+  add_number(style.partition, copy.partition);
+  add_number(style.offset, copy.offset);
+  add_number(style.timestamp, copy.timestamp);
+  add(style.timestamp_type, copy.timestamp_type == timestamp_type::create_time ? "CreateTime" : "LogAppendTime");
+  add(style.group, std::string(why.group));
+  add_number(style.attempts, why.attempts);
+  add(style.exception_type, std::move(text.exception_type));
+  add(style.message, std::move(text.message));
 }
 
 }  // namespace
 
 record make_letter(const dead_letter_topic& to, const record_view& failed, const letter_reason& why) {
-  record copy = failed.retain();
-  const std::size_t own_headers = copy.headers.size();
-  add_letter_headers(copy, to.headers, why);
-
-  const std::string& origin_header = copy.headers[own_headers].first;
-  const bool is_own_letter = copy.topic == to.topic && failed.headers().find(origin_header);
-  if (is_own_letter)
+  const letter_style& style = style_of(to.headers);
+  const bool is_letter = failed.headers().find(std::string(style.prefix).append(style.topic)).has_value();
+  if (is_letter && failed.topic() == to.topic)
     throw error(client_errc::invalid_state, "the consumer reads its own dead letters from " + to.topic);
 
-  // The timestamp is left out, because with the record's old one, retention could delete the letter at once.
+  record copy = failed.retain();
+  set_letter_headers(copy, style, why);
+  // The timestamp is only in a header, because with the record's old one, retention could delete the letter at once.
   return {.topic = to.topic,
           .key = std::move(copy.key),
           .value = std::move(copy.value),

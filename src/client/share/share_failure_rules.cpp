@@ -28,7 +28,8 @@ int attempts_allowed(const failure_policy& policy, int known_limit) noexcept {
   return known_limit != 0 ? known_limit : default_delivery_limit;
 }
 
-share_judgement ask_policy(const unfinished_record& unfinished, const failure_policy& given, int known_limit) {
+share_judgement ask_policy(const unfinished_record& unfinished, const failure_policy& given,
+                           letter_allowance& allowance, int known_limit) {
   failure_policy policy{.attempts = attempts_allowed(given, known_limit), .dead_letters = given.dead_letters};
   // A copy of the function would have state of its own.
   if (given.classify) policy.classify = std::cref(given.classify);
@@ -39,11 +40,12 @@ share_judgement ask_policy(const unfinished_record& unfinished, const failure_po
 
   failure_count count{.attempts = unfinished.attempt - 1};
   // The verdict's wait is not used, because share_ledger times all retries.
-  const failure_verdict verdict = judge_failure(policy, unfinished.record, thrown, count, 0);
+  const failure_verdict verdict = judge_failure(policy, {unfinished.record, thrown, unfinished.now}, count, allowance);
   if (verdict.next == failure_verdict::step::stop) return {policy_decision::end_loop, verdict.thrown};
   if (verdict.next == failure_verdict::step::write_letter) return {policy_decision::dead_letter};
   const bool has_used_attempt = count.attempts == unfinished.attempt;
-  return {has_used_attempt ? policy_decision::retry : policy_decision::wait};
+  if (has_used_attempt) return {policy_decision::retry};
+  return {.verdict = policy_decision::wait, .hold = verdict.hold};
 }
 
 /// Whether no further call of the handler in this loop can be relied on.
@@ -84,8 +86,8 @@ record_action action_without_letter(policy_decision verdict, delivery_stage stag
 
 }  // namespace
 
-share_judgement judge_unfinished(const unfinished_record& unfinished, const failure_policy& policy, int known_limit,
-                                 member_phase phase) {
+share_judgement judge_unfinished(const unfinished_record& unfinished, const failure_policy& policy,
+                                 letter_allowance& allowance, int known_limit, member_phase phase) {
   if (unfinished.how == handler_end::rejected && !has_dead_letters(policy)) return {policy_decision::reject};
   // Closing releases the record whatever the policy says, so a letter could be followed by another delivery.
   if (phase == member_phase::closed) return {policy_decision::defer};
@@ -99,7 +101,7 @@ share_judgement judge_unfinished(const unfinished_record& unfinished, const fail
       break;
   }
   if (!is_on(policy)) return {policy_decision::redeliver};
-  return ask_policy(unfinished, policy, known_limit);
+  return ask_policy(unfinished, policy, allowance, known_limit);
 }
 
 record_action action_for(policy_decision verdict, delivery_stage stage, member_phase phase, bool has_letters) noexcept {

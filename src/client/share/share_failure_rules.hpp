@@ -10,6 +10,8 @@
 #include <kafka/failure_policy.hpp>
 #include <kafka/record.hpp>
 
+#include "base/time.hpp"
+#include "client/progress/letter_allowance.hpp"
 #include "client/share/delivery_limit.hpp"
 #include "client/share/share_letter.hpp"
 
@@ -29,7 +31,7 @@ enum class policy_decision : std::uint8_t {
   dead_letter,  ///< The handler has rejected it, or the policy gives it up.
   redeliver,    ///< There is no policy, so the group retries it.
   retry,        ///< The policy allows another attempt.
-  wait,         ///< The policy blames an outage. No attempt is used up.
+  wait,         ///< The policy blames an outage, or has no letter left. No attempt is used up.
   end_loop,     ///< The error is fatal, or the attempts are used up and there is no dead-letter topic.
   defer,        ///< The loop or the consumer is ending, and leaves the record to a later one.
 };
@@ -54,22 +56,25 @@ struct unfinished_record {
   const letter_cause& cause;
   /// Starts at 1. Includes earlier deliveries.
   int attempt = 1;
+  steady_time now{};
 };
 
 struct share_judgement {
   policy_decision verdict = policy_decision::redeliver;
   /// With policy_decision::end_loop: the exception that ends it.
   std::exception_ptr fatal = {};
+  /// With policy_decision::wait; see failure_verdict::hold.
+  letter_allowance::hold hold = {};
 };
 
 [[nodiscard]] inline bool has_dead_letters(const failure_policy& policy) noexcept {
   return !policy.dead_letters.topic.empty();
 }
 
-/// The first half of the decision. It changes nothing, but may call the application's `classify`, so hold no lock.
-/// `known_limit` is delivery_limit::known().
+/// The first half of the decision. It changes only `allowance`, but may call the application's `classify`, so hold no
+/// lock. `known_limit` is delivery_limit::known().
 [[nodiscard]] share_judgement judge_unfinished(const unfinished_record& unfinished, const failure_policy& policy,
-                                               int known_limit, member_phase phase);
+                                               letter_allowance& allowance, int known_limit, member_phase phase);
 
 /// The second half: reconciles the verdict with the group's delivery limit.
 [[nodiscard]] record_action action_for(policy_decision verdict, delivery_stage stage, member_phase phase,

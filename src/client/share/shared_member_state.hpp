@@ -10,6 +10,7 @@
 #include <kafka/error.hpp>
 
 #include "base/time.hpp"
+#include "client/progress/letter_allowance.hpp"
 #include "client/share/delivery_limit.hpp"
 
 namespace kafka::client {
@@ -25,8 +26,8 @@ struct letter_pause {
 /// it.
 class shared_member_state {
  public:
-  shared_member_state(std::function<void()> wake_machine, int configured_limit)
-      : wake(std::move(wake_machine)), limit(configured_limit) {}
+  shared_member_state(std::function<void()> wake_machine, int configured_limit, const failure_policy& policy)
+      : wake(std::move(wake_machine)), limit(configured_limit), allowance(policy) {}
 
   [[nodiscard]] letter_pause pause_of_letters() const {
     const std::lock_guard lock(pause_mutex_);
@@ -40,6 +41,7 @@ class shared_member_state {
   /// Makes the share_machine take a step.
   const std::function<void()> wake;
   delivery_limit limit;
+  letter_allowance allowance;
   std::atomic<bool> is_closed{false};
   /// A loop, such as run(), is ending, or has ended and no poll has followed. The consumer acquires no records, and
   /// releases those that are waiting unless their delivery may be the last.

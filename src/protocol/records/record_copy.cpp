@@ -46,4 +46,15 @@ std::optional<record_chunk> copy_records(const record_chunk& from, std::span<con
   return out;
 }
 
+record_chunk unpinned(record_chunk chunk) {
+  const auto all = records(std::vector{chunk});
+  if (all.empty()) return chunk;
+  const std::span<const record_view> views(&*all.begin(), all.size());
+  std::size_t bytes = 0;
+  for (const record_view& one : views) bytes += one.key().size() + one.value().size();
+  if (bytes >= chunk.data.bytes().pinned_bytes() / 4) return chunk;
+  buffer_pool unpooled(0);
+  return copy_records(chunk, views, unpooled).value_or(std::move(chunk));
+}
+
 }  // namespace kafka::client

@@ -13,4 +13,7 @@ namespace kafka::client {
 [[nodiscard]] std::optional<record_chunk> copy_records(const record_chunk& from, std::span<const record_view> which,
                                                        buffer_pool& pool);
 
+/// The same records in a buffer of their own, unless they make up much of the one that they keep alive.
+[[nodiscard]] record_chunk unpinned(record_chunk chunk);
+
 }  // namespace kafka::client

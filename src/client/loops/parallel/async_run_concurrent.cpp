@@ -329,6 +329,7 @@ class concurrent_run final : public run_operation, private client::parallel_loop
       on_unfinished(ended, *std::exchange(self->outcome, {}), spent_);
     } else {
       finish(ended, spent_);
+      control_.on_processed();
     }
     move_to(between_records_, self);
     if (take_wakeup_request() || has_pending_pause_) post_advance();

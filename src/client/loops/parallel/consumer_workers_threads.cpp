@@ -77,6 +77,7 @@ void consumer_workers::handle_claimed(worker& self) {
       return;
     }
     self.claimed.finish();
+    control_.on_processed();
     ++count;
   }
   if (count > 0) self.claim_size = claim_size_for(count, std::chrono::steady_clock::now() - begun);

@@ -38,7 +38,7 @@ parallel_loop::poll_result parallel_loop::step() {
 steady_time parallel_loop::next_step_at(std::chrono::milliseconds longest) {
   if (revocation_ || !is_running()) return after(std::min(longest, ending_interval));
   const std::lock_guard lock(mutex_);
-  return std::min(after(longest), failed_.next_retry());
+  return std::min({after(longest), failed_.next_retry(), control_.next_report()});
 }
 
 bool parallel_loop::has_pending_work() {

@@ -114,7 +114,7 @@ bool current_poll::receive_after_failure() {
       postpone_until_due();
       return false;
     case failed_record::step::mark_processed:
-      on_handler_ended(nullptr);
+      on_letter_written();
       return false;
     case failed_record::step::send_letter:
       KAFKA_ASSERT(style_ == style::transactional, "only a processor sends dead letters itself");
@@ -159,39 +159,44 @@ void current_poll::leave_unprocessed() {
   partition_->skip_rest();
 }
 
-// --- all records as one batch
-
-bool current_poll::has_failures() const {
-  return std::ranges::any_of(partitions_, [](const auto& one) { return one.second.has_failure; });
-}
+// --- several records as one batch
 
 std::shared_ptr<iteration_mark> current_poll::watch_iteration() {
   return iteration_mark::attach_to(records_);
 }
 
+void current_poll::mark_received_processed() noexcept {
+  for (auto& [where, one] : partitions_) one.processed = one.received;
+}
+
 void current_poll::mark_first_processed(std::size_t count) {
-  if (count == records_.size()) {
-    for (auto& [where, one] : partitions_) one.processed = one.received;
-    return;
-  }
   records::iterator record = records_.begin();
   for (const auto& [of, length] : runs_) {
     const std::size_t in_run = std::min(length, count);
     count -= in_run;
     for (std::size_t index = 0; index < in_run; ++index) {
-      if (of->processed.count < of->received.count) of->processed.extend(*record);
+      const bool has_unprocessed = of->processed.count < of->received.count;
+      if (has_unprocessed && record->offset() >= of->processed.end.offset) of->processed.extend(*record);
       ++record;
     }
   }
+
+  std::vector<polled_partition*> unfinished;
+  for (auto& [where, one] : partitions_) {
+    if (one.processed.count == one.received.count) continue;
+    one.received = one.processed;
+    unfinished.push_back(&one);
+  }
+  // This comes first, because it reports the progress only of partitions that are not skipped.
+  apply_partition_changes();
+  for (polled_partition* const one : unfinished) one->skip_rest();
 }
 
-void current_poll::restart() {
-  for (auto& [where, one] : partitions_) {
-    KAFKA_ASSERT(one.processed.count == 0, "no record is processed twice in one poll");
-    one.received = one.processed;
-  }
-  next_run_ = 0;
-  left_in_run_ = 0;
+void current_poll::go_back(cursor to) {
+  for (auto& [where, one] : partitions_) one.received = one.processed;
+  next_run_ = to.next_run;
+  left_in_run_ = to.left_in_run;
+  if (left_in_run_ > 0) partition_ = runs_[next_run_ - 1].of;
   report_to_engine();
 }
 

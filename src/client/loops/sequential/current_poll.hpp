@@ -84,26 +84,36 @@ class current_poll final : public record_loop {
       return false;
     }
     mark_processed();
+    control_.on_processed();
     return true;
   }
+  /// In place of on_handler_ended(), for a record that has its dead letter.
+  void on_letter_written() noexcept { mark_processed(); }
   /// Leaves the current record unprocessed, and skips the rest of its partition.
   void leave_unprocessed();
 
-  // --- all records as one batch
+  // --- several records as one batch, which batch_calls receives one by one
 
-  /// Whether all() may have a record that has failed before.
-  [[nodiscard]] bool has_failures() const;
-  /// Calls `function` with the token of each partition.
-  template <class Function>
-  void for_each_token(const Function& function) const {
-    for (const auto& [where, one] : partitions_) function(one.stop);
+  /// The point in all() that receive() has reached.
+  struct cursor {
+    std::size_t next_run = 0;
+    std::size_t left_in_run = 0;
+  };
+  [[nodiscard]] cursor position() const noexcept { return {next_run_, left_in_run_}; }
+  /// Whether the record that receive() gets next has failed before.
+  [[nodiscard]] bool has_failed(const record_view& next) const {
+    const polled_partition* const of = left_in_run_ > 0 ? partition_ : runs_[next_run_].of;
+    return of->has_failure && failures_.find(next);
   }
   /// Notes how far all() is iterated from now on.
   [[nodiscard]] std::shared_ptr<iteration_mark> watch_iteration();
-  /// Marks the received records among the first `count` of all() as processed.
+  void mark_received_processed() noexcept;
+  /// Marks the received records among the first `count` of all() as processed. The partitions of the other received
+  /// records are skipped.
   void mark_first_processed(std::size_t count);
-  /// Makes all records unreceived, for another pass over all(). None must be processed.
-  void restart();
+  /// Makes the unprocessed records unreceived, so that receive() can continue at `to`. No record after that point must
+  /// be processed.
+  void go_back(cursor to);
 
   // --- staying in the group during a long poll
 

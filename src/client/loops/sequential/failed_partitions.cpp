@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/assertion.hpp"
+#include "protocol/records/record_copy.hpp"
 
 namespace kafka::client {
 
@@ -33,6 +34,7 @@ failed_partitions::reread_by failed_partitions::suspend(const topic_partition& w
   KAFKA_ASSERT(contains(where), "only a failed record suspends its partition");
   failure& failed = failed_.at(where);
   engine_.set_suspended({where}, true);
+  engine_.share_prefetching();
 
   // If the handler has committed its record before it failed, only a rewind takes that commit back.
   if (engine_.standing_of(where).first_unprocessed > failed.record.offset) {
@@ -58,8 +60,12 @@ std::vector<kept_batch> failed_partitions::keep_records(const topic_partition& w
     const std::size_t skipped = std::min(processed, chunk.count);
     processed -= skipped;
     if (skipped == chunk.count) continue;
-    kept_batch& kept = out.emplace_back(chunk, memory_);
-    kept.content.skip(skipped);
+    record_chunk rest = chunk;
+    rest.skip(skipped);
+    // Without the records, the partition is rewound, which drops all that was fetched of it.
+    const std::size_t bytes_with_rest = memory_.bytes() + rest.data.bytes().pinned_bytes();
+    if (bytes_with_rest > engine_.config().prefetch_bytes_max / 4) rest = unpinned(std::move(rest));
+    out.emplace_back(std::move(rest), memory_);
   }
   return out;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -35,7 +36,9 @@ class sequential_loop {
   /// Commits the last poll, reports errors, and polls at most this many records unless `must_stop`.
   [[nodiscard]] poll_result poll(std::size_t records_max, const std::function<bool()>& must_stop);
   [[nodiscard]] current_poll& current() noexcept { return current_; }
-  [[nodiscard]] steady_time next_retry() noexcept { return current_.failures().next_check(); }
+  [[nodiscard]] steady_time next_retry() noexcept {
+    return std::min(current_.failures().next_check(), control_.next_report());
+  }
   /// For use between records. Commits, and applies the group's changes.
   void keep_alive();
   /// Commits the processed records of the last poll. The others are read again.

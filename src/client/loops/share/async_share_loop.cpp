@@ -288,7 +288,7 @@ class async_share_loop : public std::enable_shared_from_this<async_share_loop> {
   boost::asio::steady_timer owner_;
   boost::asio::steady_timer deadline_{strand_};
   const std::shared_ptr<async_operation<>> done_;
-  const share_rules rules_{engine_->config().on_failure, engine_->config().group_id};
+  const share_rules rules_{engine_->config().on_failure, engine_->config().group_id, [] { return after({}); }};
   const bool guards_ = is_on(rules_.policy) || handler_.takes_token();
   share_loop_stop stop_{engine_->config()};
   share_loop_end end_{*engine_, stop_, static_cast<bool>(options_.on_error)};

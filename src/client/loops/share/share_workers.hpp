@@ -59,7 +59,7 @@ class share_workers {
   share_engine& engine_;
   const share_consumer::any_handler& handler_;
   const loop_options& options_;
-  const share_rules rules_{engine_.config().on_failure, engine_.config().group_id};
+  const share_rules rules_{engine_.config().on_failure, engine_.config().group_id, [] { return after({}); }};
   const bool guards_ = is_on(rules_.policy) || handler_.takes_token();
   share_loop_stop stop_{engine_.config()};
   share_loop_end end_{engine_, stop_, static_cast<bool>(options_.on_error)};

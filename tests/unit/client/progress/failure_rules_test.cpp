@@ -43,7 +43,7 @@ struct one_failed_record {
   }
   template <class Exception>
   failure_verdict judge(const Exception& thrown) {
-    return judge_failure(policy, *polled.begin(), std::make_exception_ptr(thrown), count, 1);
+    return judge_failure(policy, {*polled.begin(), std::make_exception_ptr(thrown), now, 1}, count, allowance);
   }
   record letter(letter_headers headers, const std::string& reason = "why") const {
     return make_letter({"dead", headers}, *polled.begin(),
@@ -54,6 +54,8 @@ struct one_failed_record {
   records polled;
   failure_policy policy{.attempts = 3, .dead_letters = dead_letters_to("dead")};
   failure_count count;
+  letter_allowance allowance{policy};
+  steady_time now{};
 };
 
 TEST_CASE_METHOD(one_failed_record, "a failed record is retried with a growing backoff, and then becomes a letter") {

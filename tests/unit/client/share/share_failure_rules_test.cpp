@@ -69,10 +69,12 @@ TEST_CASE("a failure policy releases no share record whose delivery may be the l
 TEST_CASE("by default, a share record gets as many attempts as its group allows deliveries") {
   const auto [attempts, limit, last_attempt] = GENERATE(table<int, int, int>({{0, 3, 3}, {0, 0, 5}, {7, 3, 7}}));
   const failure_policy policy{.attempts = attempts, .dead_letters = {"failed"}};
+  letter_allowance allowance(policy);
   const record_view record;
   const letter_cause cause{std::make_exception_ptr(std::runtime_error("poison")), {}};
   const auto verdict_at = [&, known = limit](int attempt) {
-    return judge_unfinished({record, handler_end::failed, cause, attempt}, policy, known, member_phase::running)
+    return judge_unfinished({record, handler_end::failed, cause, attempt}, policy, allowance, known,
+                            member_phase::running)
         .verdict;
   };
   CHECK(verdict_at(last_attempt - 1) == policy_decision::retry);

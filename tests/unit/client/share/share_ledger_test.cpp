@@ -39,7 +39,7 @@ struct held_locks {
     return next == acknowledgement_queue::next_request::after_backoff;
   }
 
-  share_context context{{}, std::make_shared<shared_member_state>([] {}, 0), random_source(1)};
+  share_context context{{}, std::make_shared<shared_member_state>([] {}, 0, failure_policy()), random_source(1)};
   acknowledgement_queue queue{context};
   share_ledger ledger{context, queue};
 };
