@@ -17,8 +17,14 @@ inline void report(const kafka::error& failure) {
   if (failure) std::cerr << failure.what() << '\n';
 }
 
+/// Waits out the network errors of other services that the handler calls.
 inline kafka::failure_policy billing_policy(kafka::async::producer& producer) {
-  return {.attempts = 3, .dead_letters = kafka::dead_letters_to(producer, "orders-dead")};
+  const auto classify = [](const kafka::handler_failure& failure) {
+    const bool is_from_kafka = failure.cause != kafka::client_errc::handler_failed;
+    if (!is_from_kafka && failure.is<boost::system::system_error>()) return kafka::failure_action::wait;
+    return failure.usual;
+  };
+  return {.attempts = 3, .dead_letters = kafka::dead_letters_to(producer, "orders-dead"), .classify = classify};
 }
 
 /// Writes an invoice for each order until the consumer is stopped, and then closes both clients. Returns false after an
