@@ -83,6 +83,7 @@ kafka_sources(kafka_cli_parts GROUP commands
   commands/groups/groups_reset.cpp
   commands/groups/offset_reset_plan.cpp
   commands/groups/offsets.cpp
+  commands/groups/stopped_group.cpp
   commands/produce_options.cpp
   commands/profiles.cpp
   commands/schemas/schema_options.cpp

@@ -18,6 +18,15 @@ std::string command_to_keep(const std::string& topic, std::int64_t age, std::int
   return "kafka-cli configs set " + topic + " retention.ms=" + std::to_string(raised_limit(age, retention_ms));
 }
 
+std::string describe_overdue(const std::string& topic, std::optional<std::int32_t> partition, std::int64_t age,
+                             std::int64_t retention_ms) {
+  return "is older than the retention.ms of " + std::to_string(retention_ms) + " of topic " + topic + ", and " +
+         (partition ? "partition " + std::to_string(*partition) : "the topic") +
+         " has no recent record, so brokers may delete this one within minutes; pass --current-time to replace the "
+         "timestamps, or first run " +
+         command_to_keep(topic, age, retention_ms);
+}
+
 retention_rule::retention_rule(std::string topic, std::int32_t partitions, std::int64_t retention_ms)
     : topic_(std::move(topic)),
       retention_ms_(retention_ms),

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,11 @@ namespace kafka::cli {
 
 /// The command with which a topic keeps a record of this age for another `retention_ms`.
 [[nodiscard]] std::string command_to_keep(const std::string& topic, std::int64_t age, std::int64_t retention_ms);
+
+/// Why a record is refused, and the remedies: the rest of a sentence about its timestamp. `age` is that of the oldest
+/// record that the remedy should keep.
+[[nodiscard]] std::string describe_overdue(const std::string& topic, std::optional<std::int32_t> partition,
+                                           std::int64_t age, std::int64_t retention_ms);
 
 /// Decides whether a topic loses a record that is written with an old timestamp. Brokers delete segments only from the
 /// start of a log, by their largest timestamp, so a record lasts as long as any newer one before it. A record is

@@ -210,11 +210,7 @@ std::string retention_watch::describe_loss(const message& record, std::int64_t a
   const std::optional<std::int32_t> partition = partition_of(record);
   const bool may_be_seconds = record.timestamp >= 1'000'000'000 && record.timestamp < 10'000'000'000;
   return std::string("the timestamp") + (may_be_seconds ? ", which may be in seconds instead of milliseconds," : "") +
-         " is older than the retention.ms of " + std::to_string(kept_ms_) + " of topic " + topic_ + ", and " +
-         (partition ? "partition " + std::to_string(*partition) : "the topic") +
-         " has no recent record, so brokers may delete this one within minutes; pass --current-time to replace the "
-         "timestamps, or first run " +
-         command_to_keep(topic_, age, kept_ms_);
+         ' ' + describe_overdue(topic_, partition, age, kept_ms_);
 }
 
 void retention_watch::warn_once(const std::string& unknown, const error& why) {

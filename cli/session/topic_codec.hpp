@@ -16,8 +16,10 @@ namespace kafka::cli {
   return setting == "uncompressed" ? compression::none : parse_compression(setting);
 }
 
-[[nodiscard]] inline std::string describe_recompression(const std::string& topic, compression codec) {
-  return "topic " + topic + " rejects a timestamp before 1970 if it has to recompress the batch; pass -z " +
+/// `option` is what precedes a codec on the command line.
+[[nodiscard]] inline std::string describe_recompression(const std::string& topic, compression codec,
+                                                        const char* option = "-z ") {
+  return "topic " + topic + " rejects a timestamp before 1970 if it has to recompress the batch; pass " + option +
          std::string(to_string(codec));
 }
 

@@ -5,10 +5,10 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/commands/groups/offset_reset_plan.hpp"
+#include "cli/commands/groups/stopped_group.hpp"
 #include "cli/commands/target_cluster.hpp"
 #include "cli/session/admin_session.hpp"
 #include "cli/session/failures.hpp"
-#include "cli/session/share_groups.hpp"
 #include "cli/session/time_lookup.hpp"
 #include "cli/session/topic_choice.hpp"
 #include "cli/session/topic_offsets.hpp"
@@ -42,17 +42,6 @@ struct groups_reset_options {
   bool csv = false;
   bool json = false;
 };
-
-/// Throws if the group has members. They would continue at their own positions and commit those, which would undo the
-/// change. Returns the kind of the group.
-group_type check_idle(admin_session& admin, const std::string& group) {
-  const group_description groups = admin->describe_groups({group}).at(0);
-  if (groups.failure == broker_errc::group_id_not_found) return group_type::unknown;  // it will be created
-  if (groups.failure) throw error(groups.failure);
-  if (groups.state == group_state::empty || groups.state == group_state::dead) return groups.type;
-  throw error(client_errc::invalid_state, "group " + group + " has active members (its state is " +
-                                              std::string(to_string(groups.state)) + "); stop them first");
-}
 
 std::string read_all(const std::string& file, const interrupts& interrupted) {
   input_file source(file, interrupted.stop());
@@ -99,11 +88,7 @@ resets from_file(const groups_reset_options& options, const interrupts& interrup
 
 /// The partitions to reset, with what is stored for each.
 resets chosen(const groups_reset_options& options, bool is_share, admin_session& admin, const interrupts& interrupted) {
-  std::map<topic_partition, std::int64_t> before;
-  for (const group_offset_result& each : stored_offsets(admin, options.group, is_share)) {
-    if (each.failure) throw error(each.failure);
-    if (each.stored.offset >= 0 || is_share) before[each.stored.partition] = each.stored.offset;
-  }
+  const std::map<topic_partition, std::int64_t> before = offsets_before(admin, options.group, is_share);
   resets out;
   if (options.target.what == kind::file) {
     out = from_file(options, interrupted);
@@ -160,23 +145,6 @@ bool check_within_logs(resets& partitions) {
   return all_within;
 }
 
-void store(admin_session& admin, const std::string& group, bool is_share, resets& partitions) {
-  std::vector<group_offset> offsets;
-  for (const partition_reset& each : partitions) {
-    if (!each.failure) offsets.push_back({each.where, each.after, -1, {}});
-  }
-  if (offsets.empty()) return;
-  const auto keep = [&](const topic_partition& where, const error& failure) {
-    const auto found = std::ranges::find(partitions, where, &partition_reset::where);
-    if (found != partitions.end()) found->failure = failure;
-  };
-  if (is_share) {
-    for (const auto& each : admin->alter_share_group_offsets(group, offsets)) keep(each.partition, each.failure);
-  } else {
-    for (const auto& each : admin->alter_group_offsets(group, offsets)) keep(each.stored.partition, each.failure);
-  }
-}
-
 /// Quotes a field only if needed, as Kafka's own tool does.
 std::string csv_field(const std::string& text) {
   if (text.find_first_of(",\"\r\n") == std::string::npos) return text;
@@ -217,7 +185,7 @@ void reset_offsets(const groups_reset_options& options, context& work) {
   for (partition_reset& each : partitions) plan_reset(options.target, each);
   const bool all_within = options.target.what != kind::file || check_within_logs(partitions);
   const bool stored = options.yes && all_led && all_within;
-  if (stored) store(admin, options.group, is_share, partitions);
+  if (stored) store_resets(admin, options.group, is_share, partitions);
   failures wrong;
   std::string& out = work.out.text;
   if (!options.csv && !options.json) append_heading(out, {"group", "topic", "partition", "before", "after"});
