@@ -169,6 +169,17 @@ kafka_sources(kafka_cli_parts GROUP backup
   commands/backup/saved_settings.cpp
   commands/backup/saved_topic.cpp
   text/gzip_member.cpp)
+kafka_sources(kafka_cli_parts GROUP dead_letters
+  commands/dead_letters/letter_checks.cpp
+  commands/dead_letters/letter_counts.cpp
+  commands/dead_letters/letter_reader.cpp
+  commands/dead_letters/letter_topic.cpp
+  commands/dead_letters/letters_list.cpp
+  commands/dead_letters/letters_replay.cpp
+  commands/dead_letters/letters_rewind.cpp
+  commands/dead_letters/replay_plan.cpp
+  commands/dead_letters/replay_progress.cpp
+  commands/dead_letters/replay_writer.cpp)
 include(${CMAKE_CURRENT_LIST_DIR}/schemas/schemas.cmake)
 # It shares the client's pattern matcher, so that a pattern selects the same topics with and without a group.
 kafka_sources(kafka_cli_parts GROUP names text/name_filter.cpp)

@@ -40,6 +40,9 @@ void declare_groups_lag(command_set& program);
 void declare_groups_delete(command_set& program);
 void declare_groups_reset(command_set& program);
 void declare_offsets(command_set& program);
+void declare_letters_list(command_set& program);
+void declare_letters_replay(command_set& program);
+void declare_letters_rewind(command_set& program);
 void declare_schemas(command_set& program);
 void declare_profiles(command_set& program);
 void declare_doctor(command_set& program);
@@ -54,12 +57,28 @@ inline void declare_commands(command_set& program) {
     program.begin_group(heading);
     for (const auto declare : members) declare(program);
   };
-  declare_group(
-      "Everyday commands",
-      {declare_produce, declare_consume, declare_topics_list, declare_topics_describe, declare_topics_create,
-       declare_topics_alter, declare_topics_add_partitions, declare_topics_delete, declare_topics_rate,
-       declare_topics_analyze, declare_groups_list, declare_groups_lag, declare_groups_delete, declare_groups_reset,
-       declare_offsets, declare_copy, declare_configs, declare_schemas, declare_doctor});
+  declare_group("Everyday commands", {declare_produce,
+                                      declare_consume,
+                                      declare_topics_list,
+                                      declare_topics_describe,
+                                      declare_topics_create,
+                                      declare_topics_alter,
+                                      declare_topics_add_partitions,
+                                      declare_topics_delete,
+                                      declare_topics_rate,
+                                      declare_topics_analyze,
+                                      declare_groups_list,
+                                      declare_groups_lag,
+                                      declare_groups_delete,
+                                      declare_groups_reset,
+                                      declare_offsets,
+                                      declare_letters_list,
+                                      declare_letters_replay,
+                                      declare_letters_rewind,
+                                      declare_copy,
+                                      declare_configs,
+                                      declare_schemas,
+                                      declare_doctor});
   declare_group(
       "Cluster administration",
       {declare_cluster, declare_cluster_features, declare_reassign, declare_records_delete, declare_transactions,

@@ -10,6 +10,8 @@
 #include <thread>
 #include <utility>
 
+#include <kafka/admin.hpp>
+#include <kafka/consumer.hpp>
 #include <kafka/diagnosis.hpp>
 #include <kafka/fake_cluster.hpp>
 #include <kafka/producer.hpp>
@@ -1133,6 +1135,83 @@ TEST_CASE_METHOD(two_brokers,
     return one.pass();
   });
   CHECK_THAT(run({"export", "t"}), Catch::Matchers::Contains("replicas: 1\n"));
+}
+
+/// The loop of group g has written a letter for each record of t-0.
+struct failed_records : two_brokers {
+  void fail_records(letter_headers style = letter_headers::kafka) {
+    producer writer({.bootstrap_servers = cluster.bootstrap_servers()});
+    consumer_config config{.bootstrap_servers = cluster.bootstrap_servers(), .group_id = "g"};
+    config.on_failure.dead_letters = dead_letters_to(writer, "dead", style);
+    consumer reader(config);
+    cluster.append("t", 0, {{.value = "last"}});
+    reader.subscribe({"t"});
+    reader.run([&reader](const record_view& record) {
+      if (record.value() != "last") throw error(client_errc::malformed_record);
+      reader.stop();
+    });
+    REQUIRE_FALSE(reader.close());
+  }
+
+  void store(const std::string& group, const group_offset& offset) {
+    REQUIRE_FALSE(client.alter_group_offsets(group, {offset}).at(0).failure);
+  }
+  group_offset stored(const std::string& group, const topic_partition& where) {
+    return client.list_group_offsets({{group, std::vector{where}}}).at(0).offsets.at(0).stored;
+  }
+  /// The number of records that a replay sends.
+  std::int64_t replay() {
+    const std::size_t earlier = cluster.records("t", 0).size();
+    run({"dead-letters", "replay", "dead", "--yes"});
+    return static_cast<std::int64_t>(cluster.records("t", 0).size() - earlier);
+  }
+
+  const uuid letters_id = cluster.create_topic("dead", 1);
+  const std::string progress = "kafka-cli-replay:dead:g";
+  admin client{{.bootstrap_servers = cluster.bootstrap_servers()}};
+};
+
+TEST_CASE_METHOD(failed_records, "replay restores the records from the letters that a loop writes in each style") {
+  fail_records(
+      GENERATE(letter_headers::kafka, letter_headers::spring, letter_headers::connect, letter_headers::streams));
+  REQUIRE(replay() == 3);
+  std::vector<fake_record> all = cluster.records("t", 0);
+  for (std::size_t index = 0; index < 3; ++index) {
+    all[index + 4].offset = all[index].offset;
+    CHECK(all[index + 4] == all[index]);
+  }
+}
+
+TEST_CASE_METHOD(failed_records, "replay stores its progress with the topic's id, and ignores that of another topic") {
+  fail_records();
+  store(progress, {.partition = {"dead", 0}, .offset = 2, .metadata = "topic-id=" + letters_id.str()});
+  CHECK(replay() == 1);
+  store(progress, {.partition = {"dead", 0}, .offset = 9, .metadata = "topic-id=AQIDBAUGBwgJCgsMDQ4PEA"});
+  CHECK(replay() == 3);
+  CHECK(stored(progress, {"dead", 0}).offset == 3);
+  CHECK(stored(progress, {"dead", 0}).metadata == "topic-id=" + letters_id.str());
+}
+
+TEST_CASE_METHOD(failed_records, "a replay without letters commits its progress again, so that it does not expire") {
+  fail_records();
+  store(progress, {.partition = {"dead", 0}, .offset = 3});
+  CHECK(replay() == 0);
+  CHECK(stored(progress, {"dead", 0}).metadata == "topic-id=" + letters_id.str());
+}
+
+TEST_CASE_METHOD(failed_records, "replay refuses a progress that is beyond the end of the letters") {
+  fail_records();
+  store(progress, {.partition = {"dead", 0}, .offset = 4});
+  CHECK(replay() == 0);
+  CHECK(failure == client_errc::no_such_offset);
+}
+
+TEST_CASE_METHOD(failed_records, "rewind clears the stored progress even if the offset stays") {
+  fail_records();
+  store("g", {.partition = {"t", 0}, .offset = 0, .metadata = "asio-kafka:2:6AcBAfMDmSic9btjlZw="});
+  run({"dead-letters", "rewind", "dead", "--group", "g", "--yes"});
+  CHECK(stored("g", {"t", 0}).offset == 0);
+  CHECK(stored("g", {"t", 0}).metadata.empty());
 }
 
 }  // namespace

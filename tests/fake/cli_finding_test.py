@@ -4,9 +4,7 @@
 Usage: cli_finding_test.py KAFKA_CLI [unittest's own arguments]
 """
 
-import re
-
-from cli_documented_test import PAGE, Terminal
+from cli_documented_test import Terminal
 from schema_test_case import PAY, PAY_BYTES, PAY_JSON, SchemaTest, frame, main
 
 ORDER = {"type": "record", "name": "Order", "fields": [
@@ -116,8 +114,8 @@ class Finding(SchemaTest):
             self.assertEqual(lines, [PAY_JSON])
             self.assertIn("6 records read, 1 matched, 3 undecodable", told[-1])
 
-    def test_the_replay_in_the_manual_keeps_bytes_and_headers_and_places_records_by_key(self):
-        (command,) = re.findall(r"^set -o pipefail\nkafka-cli consume orders-dead .*\|\n.*$", PAGE.read_text(encoding="utf-8"), re.MULTILINE)
+    def test_a_pipe_of_found_records_keeps_bytes_and_headers_and_places_records_by_key(self):
+        command = "set -o pipefail; kafka-cli consume orders-dead -e --where /customer/id=42 --json | kafka-cli produce orders --json"
         self.name = "orders-dead"
         self.run_cli("topics", "create", self.name, "--partitions", "1")
         self.run_cli("topics", "create", "orders", "direct", "--partitions", "5")

@@ -63,7 +63,7 @@ _LAW = (
 _OPEN_TO_TOOLS = ("base/assertion.hpp", "base/fnv1a.hpp", "base/keys_of.hpp", "base/syntax/base64.hpp", "base/syntax/characters.hpp",
                   "base/syntax/iso_time.hpp", "base/syntax/phrases.hpp", "base/syntax/utf8.hpp", "base/syntax/words.hpp", "base/text.hpp",
                   "system/number.hpp", "system/random.hpp", "client/facade/tool_admin.hpp", "client/facade/tool_consumer.hpp",
-                  "client/facade/tool_producer.hpp")
+                  "client/facade/tool_producer.hpp", "client/progress/letter_styles.hpp")
 # The rooms of a floor, and the other rooms whose headers each may include; "" is the floor's own folder.
 _ROOMS = {
     "src/client": {

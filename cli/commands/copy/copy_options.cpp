@@ -16,7 +16,7 @@ constexpr const char* copy_examples =
     "  kafka-cli copy orders --to-topic orders-2  within a cluster\n"
     "  kafka-cli copy orders --to-profile production --groups billing --cut-over\n"
     "  kafka-cli copy orders --to-topic recent -o -24h --dry-run\n"
-    "  kafka-cli copy orders-dead --to-topic orders --append  replay dead letters\n"
+    "  kafka-cli copy returns --to-topic orders --append  add to existing records\n"
     "  kafka-cli copy --pattern 'ord.*' --to-profile production --status\n"
     "Copies committed records with their bytes, headers, timestamps and partitions, and creates a missing target. If "
     "you run the command again, it continues where it stopped. Read the target with isolation.level=read_committed.\n"

@@ -307,6 +307,25 @@ TEST_CASE("commands about groups and offsets are understood") {
         "groups reset-offsets");
 }
 
+TEST_CASE("the commands for dead letters need a topic, and rewind also a group") {
+  for (const words& args :
+       std::vector<words>{{"dead-letters", "list", "t", "--json"},
+                          {"dead-letters", "replay", "t", "--group", "", "--skip-unusable", "--yes"},
+                          {"dead-letters", "replay", "-t", "t", "--current-time", "-X", "linger.ms=1"},
+                          {"dead-letters", "rewind", "t", "-g", "g", "--since", "-2h", "--dry-run"}}) {
+    CAPTURE(args);
+    CHECK(parse_command_line(args).run);
+  }
+  for (const words& args : std::vector<words>{{"dead-letters"},
+                                              {"dead-letters", "list"},
+                                              {"dead-letters", "replay", "t", "--since", "-2h"},
+                                              {"dead-letters", "rewind", "t"},
+                                              {"dead-letters", "rewind", "t", "-g", "g", "--since", "soon"}}) {
+    CAPTURE(args);
+    CHECK_FALSE(parse_command_line(args).complaint.empty());
+  }
+}
+
 TEST_CASE("commands about groups that make no sense are refused") {
   for (const words& args :
        std::vector<words>{{"groups"},
