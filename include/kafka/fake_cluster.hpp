@@ -158,6 +158,9 @@ class fake_cluster {
   std::int64_t append(std::string_view topic, std::int32_t partition, const std::vector<fake_record>& records);
   /// All records that the partition still has, without control records.
   [[nodiscard]] std::vector<fake_record> records(std::string_view topic, std::int32_t partition) const;
+  /// Those of them that a read_committed consumer gets: none of an aborted transaction, and none from the first open
+  /// transaction or the high watermark on.
+  [[nodiscard]] std::vector<fake_record> committed_records(std::string_view topic, std::int32_t partition) const;
   [[nodiscard]] std::int64_t start_offset(std::string_view topic, std::int32_t partition) const;
   [[nodiscard]] std::int64_t end_offset(std::string_view topic, std::int32_t partition) const;
   /// The offset that a group committed for a partition. Empty if there is none.

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <kafka/fake_cluster.hpp>
 
+#include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <set>
 #include <stdexcept>
 #include <type_traits>
@@ -237,6 +239,15 @@ std::vector<fake_record> fake_cluster::records(std::string_view topic, std::int3
   return impl_->on_thread([&](fake::cluster& core, instant) {
     return fake::read_records(partition_or_throw(core, topic, partition).log, core.state().buffers());
   });
+}
+
+std::vector<fake_record> fake_cluster::committed_records(std::string_view topic, std::int32_t partition) const {
+  fake::mirror_source::batches batches = impl_->on_thread([&](fake::cluster& core, instant) {
+    return fake::committed_batches(partition_or_throw(core, topic, partition), core.state().buffers());
+  });
+  std::vector<fake_record> out;
+  for (std::vector<fake_record>& batch : batches) std::ranges::move(batch, std::back_inserter(out));
+  return out;
 }
 
 std::int64_t fake_cluster::start_offset(std::string_view topic, std::int32_t partition) const {

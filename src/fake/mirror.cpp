@@ -10,8 +10,6 @@
 
 namespace kafka::fake {
 
-namespace {
-
 mirror_source::batches committed_batches(const partition_state& partition, buffer_pool& buffers) {
   mirror_source::batches out;
   const std::int64_t start = partition.log.start_offset();
@@ -26,6 +24,8 @@ mirror_source::batches committed_batches(const partition_state& partition, buffe
   });
   return out;
 }
+
+namespace {
 
 void throw_if_refused(const refusal& refused) {
   if (refused) throw std::invalid_argument("fake cluster: cannot mirror a topic: " + refused.message);

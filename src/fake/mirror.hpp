@@ -27,6 +27,9 @@ struct mirror_source {
   std::map<std::string, group_offsets::offsets> groups;
 };
 
+/// The records of a partition that a read_committed consumer gets.
+[[nodiscard]] mirror_source::batches committed_batches(const partition_state& partition, buffer_pool& buffers);
+
 [[nodiscard]] mirror_source read_for_mirror(cluster_state& from);
 
 /// Adds what `to` lacks. Throws std::invalid_argument if the clusters have the same id, or a topic cannot be created.
