@@ -47,7 +47,8 @@ concept committable =
     std::convertible_to<Argument, std::vector<group_offset>> || std::same_as<std::remove_cvref_t<Argument>, record>;
 
 /// The asynchronous version of kafka::consumer, with the same behaviour except that no call blocks. Use one operation
-/// or call at a time; only while an async_poll waits or async_run is in progress may you make other calls.
+/// or call at a time; only while an async_poll waits or a loop such as async_run is in progress may you make other
+/// calls.
 ///
 /// As a group member, the consumer joins the group with the first async_poll. It stays a member as long as polls follow
 /// each other within max_poll_interval (a waiting poll counts as polling) and the executor has a free thread for
@@ -61,11 +62,13 @@ class consumer {
   using record_handler = std::function<boost::asio::awaitable<void>(const record_view& record)>;
   /// A record_handler, or one that also takes a std::stop_token.
   using any_handler = loop_handler<boost::asio::awaitable<void>, const record_view&>;
+  /// The same for async_run_batches. The records are valid until the coroutine ends.
+  using batch_handler = loop_handler<boost::asio::awaitable<void>, const records&>;
 
   struct run_options {
     /// As in kafka::consumer::run. If it throws, the loop ends with that error, or with handler_failed.
     std::function<void(const error& failure)> on_error = {};
-    /// How many handlers may be in progress at a time; at least 1.
+    /// How many handlers may be in progress at a time; at least 1. Only async_run accepts more.
     std::size_t concurrency = 1;
   };
 
@@ -177,7 +180,7 @@ class consumer {
   template <class... Token, class A = omitted, class B = omitted>
   auto async_run(run_options options, any_handler handler, A&& failure = {}, B&& token = {}) {
     const untimed_tail<A, B, Token...> tail(failure, token);
-    return run(engine_, std::move(options), std::move(handler), tail.failure(), tail.token());
+    return run<>(engine_, start_run, std::move(options), std::move(handler), tail.failure(), tail.token());
   }
   template <std::convertible_to<any_handler> Handler, class... Rest>
   auto async_run(Handler&& handler, Rest&&... rest) {
@@ -190,7 +193,30 @@ class consumer {
     options.concurrency = concurrency > 0 ? static_cast<std::size_t>(concurrency) : 0;
     return async_run(std::move(options), std::move(handler), std::forward<Rest>(rest)...);
   }
-  /// Stops async_run once the records in progress are finished. Later calls of async_run stop as well. Thread-safe, but
+  /// Like async_run, but awaits `handler` for one batch at a time, with the rules of kafka::consumer::run_batches.
+  /// `async_run_batches([options], handler, [error&], [token])` completes with `void(error_code)`.
+  template <class... Token, class A = omitted, class B = omitted>
+  auto async_run_batches(run_options options, batch_handler handler, A&& failure = {}, B&& token = {}) {
+    const untimed_tail<A, B, Token...> tail(failure, token);
+    return run<>(engine_, start_run_batches, std::move(options), std::move(handler), tail.failure(), tail.token());
+  }
+  template <std::convertible_to<batch_handler> Handler, class... Rest>
+  auto async_run_batches(Handler&& handler, Rest&&... rest) {
+    return async_run_batches(run_options(), std::forward<Handler>(handler), std::forward<Rest>(rest)...);
+  }
+  /// Like async_run, but ends as kafka::consumer::catch_up does. The result is true if each assigned partition has been
+  /// at its end, and false after stop() or with an error.
+  /// `async_catch_up([options], handler, [error&], [token])` completes with `void(error_code, bool)`.
+  template <class... Token, class A = omitted, class B = omitted>
+  auto async_catch_up(run_options options, any_handler handler, A&& failure = {}, B&& token = {}) {
+    const untimed_tail<A, B, Token...> tail(failure, token);
+    return run<bool>(engine_, start_catch_up, std::move(options), std::move(handler), tail.failure(), tail.token());
+  }
+  template <std::convertible_to<any_handler> Handler, class... Rest>
+  auto async_catch_up(Handler&& handler, Rest&&... rest) {
+    return async_catch_up(run_options(), std::forward<Handler>(handler), std::forward<Rest>(rest)...);
+  }
+  /// Stops these loops once the records in progress are finished. Later calls of them stop as well. Thread-safe, but
   /// not async-signal-safe.
   void stop();
 
@@ -296,26 +322,38 @@ class consumer {
  private:
   using engine_ptr = std::shared_ptr<client::consumer_engine>;
 
-  template <class Token>
-  static auto run(const engine_ptr& engine, run_options options, any_handler handler, error* failure, Token&& token) {
+  /// Starts a loop, which has at most one `Result`.
+  template <class... Result, class Start, class Handler, class Token>
+  static auto run(const engine_ptr& engine, Start start, run_options options, Handler handler, error* failure,
+                  Token&& token) {
     if constexpr (std::same_as<std::remove_cvref_t<Token>, boost::asio::use_awaitable_t<>>) {
-      return await_run(engine, std::move(options), std::move(handler), failure, token);
+      return await_run<Result...>(engine, start, std::move(options), std::move(handler), failure);
     } else {
-      return initiate(std::forward<Token>(token), engine, start_run, std::move(options), std::move(handler), failure);
+      return initiate<Result...>(std::forward<Token>(token), engine, start, std::move(options), std::move(handler),
+                                 failure);
     }
   }
   /// Asio's own exception would have only the code.
-  template <class Executor>
-  static boost::asio::awaitable<void, Executor> await_run(engine_ptr engine, run_options options, any_handler handler,
-                                                          error* failure,
-                                                          boost::asio::use_awaitable_t<Executor> token) {
+  template <class Result = void, class Start, class Handler>
+  static boost::asio::awaitable<Result> await_run(engine_ptr engine, Start start, run_options options, Handler handler,
+                                                  error* failure) {
     error own;
     error* const why = failure ? failure : &own;
     boost::system::error_code code;
-    auto loop = initiate(boost::asio::redirect_error(token, code), engine, start_run, std::move(options),
-                         std::move(handler), why);
-    co_await std::move(loop);
-    if (code) boost::throw_exception(boost::system::system_error(code, why->cause()));
+    auto token = boost::asio::redirect_error(boost::asio::use_awaitable, code);
+    if constexpr (std::is_void_v<Result>) {
+      auto loop = initiate(std::move(token), engine, start, std::move(options), std::move(handler), why);
+      co_await std::move(loop);
+      throw_if_failed(code, *why);
+    } else {
+      auto loop = initiate<Result>(std::move(token), engine, start, std::move(options), std::move(handler), why);
+      const Result result = co_await std::move(loop);
+      throw_if_failed(code, *why);
+      co_return result;
+    }
+  }
+  static void throw_if_failed(const boost::system::error_code& code, const error& why) {
+    if (code) boost::throw_exception(boost::system::system_error(code, why.cause()));
   }
   [[nodiscard]] std::vector<group_offset> positions() const;
   [[nodiscard]] static std::vector<group_offset> ends_of(const records& processed);
@@ -324,6 +362,10 @@ class consumer {
                          error* failure);
   static void start_run(const engine_ptr& engine, plain_handler done, run_options options, any_handler handler,
                         error* failure);
+  static void start_run_batches(const engine_ptr& engine, plain_handler done, run_options options,
+                                batch_handler handler, error* failure);
+  static void start_catch_up(const engine_ptr& engine, result_handler<bool> done, run_options options,
+                             any_handler handler, error* failure);
   /// `are_chosen`: the application has named the offsets.
   static void start_commit(const engine_ptr& engine, plain_handler handler, const std::vector<group_offset>& offsets,
                            bool are_chosen, std::chrono::milliseconds timeout, error* failure);

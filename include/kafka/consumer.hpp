@@ -240,6 +240,25 @@ class consumer {
                    const std::function<void(const error& failure)>& on_error = {});
   void run_batches(const loop_handler<void, const records&>& handler, error& failure, const std::stop_token& stop = {},
                    const std::function<void(const error& failure)>& on_error = {});
+  /// Like run(), but returns true once each assigned partition has been at its end, or false if it is stopped before
+  /// that. It starts at the consumer's positions, so to load a table, call assign_topics with position::oldest() first.
+  /// A later loop or poll continues with the next record.
+  ///
+  /// The handler gets all records that were written before the call, and may get later ones. With read_committed, it
+  /// waits for the transactions that are open. If compaction has removed records on the way, it reads on to those that
+  /// may have replaced them, so that no key is missing. Every five seconds, it logs its lag and what it waits for: as a
+  /// warning, if the lag has not shrunk.
+  ///
+  /// It also waits for paused partitions, for records that are retried, and for the topics of assign_topics that do not
+  /// exist yet. A member waits for its assignment and for the end of a rebalance. If it has no partition of one of its
+  /// topics, it gives the other members 15 seconds to release some. Partitions that it gets later are not covered.
+  ///
+  /// Throws kafka::error (invalid_state) if nothing is assigned or subscribed to. Without `on_error`, it also throws a
+  /// partition's errors that are not retriable, such as topic_authorization_failed, instead of waiting forever.
+  bool catch_up(const loop_handler<void, const record_view&>& handler, std::stop_token stop = {},
+                const std::function<void(const error& failure)>& on_error = {});
+  bool catch_up(const loop_handler<void, const record_view&>& handler, error& failure, const std::stop_token& stop = {},
+                const std::function<void(const error& failure)>& on_error = {});
   /// Like run(), but calls `handler` from this many threads at the same time. Records with the same key are processed
   /// one after the other, in order, and so are the records of a partition that have no key.
   ///
@@ -322,8 +341,8 @@ class consumer {
   /// async-signal-safe: a signal handler may call it through a pointer that is set after the consumer is constructed
   /// and cleared before it is destroyed.
   void wakeup() noexcept;
-  /// Stops run(), run_batches() and run_parallel() as their stop token does. Later calls of them stop as well.
-  /// Thread-safe and async-signal-safe, like wakeup().
+  /// Stops run(), run_batches(), catch_up() and run_parallel() as their stop token does. Later calls of them stop as
+  /// well. Thread-safe and async-signal-safe, like wakeup().
   void stop() noexcept;
 
   /// The end of the partition as last reported by its leader (the high watermark): the last record's offset plus one.

@@ -40,6 +40,7 @@ kafka_sources(asio_kafka_consumer_fast GROUP loops
   loops/parallel/parallel_loop_polling.cpp
   loops/parallel/parallel_loop_progress.cpp
   loops/sequential/batch_calls.cpp
+  loops/sequential/catch_up_goal.cpp
   loops/sequential/consumer_loop.cpp
   loops/sequential/current_poll.cpp
   loops/sequential/failed_partitions.cpp

@@ -94,6 +94,8 @@ struct actions : network_actions {
   std::vector<action::complete_flush> flushes;
   std::vector<instance_id_result> instance_ids;
   bool left_group = false;  ///< event::group_left has completed.
+  /// group_session::is_settled after `group_changes`. Empty in steps that do not concern the group.
+  std::optional<bool> is_settled;
   /// With left_group: why offsets were dropped that were still to be committed.
   error uncommitted;
 
@@ -129,6 +131,7 @@ struct actions : network_actions {
     const auto clear_list = [](auto& list) KAFKA_NEVER_INLINE_LAMBDA { list.clear(); };
     for_each_list([&](auto& list) { list.empty() ? void() : clear_list(list); }, *this);
     rebalance_time.reset();
+    is_settled.reset();
     if (left_group) uncommitted = {};
     left_group = false;
   }

@@ -178,6 +178,7 @@ class core::consumer_machines final : public consumer_part {
         core_.out_.log.push_back(line_of(group, news));
         core_.out_.group_changes.push_back({std::move(news), generation, member_id, false});
       }
+      core_.out_.is_settled = group_->is_settled();
       append_all(core_.out_.commits, group_->take_committed());
       append_all(core_.out_.look_ups, group_->take_looked_up());
     }

@@ -57,6 +57,8 @@ kafka_add_test(fake_groups VIRTUAL_TIME SOURCES
 
 # What all loops of a group have in common.
 kafka_add_test(fake_loops VIRTUAL_TIME SOURCES
+    async_batches_test.cpp
+    catch_up_test.cpp
     loop_endings_test.cpp
     loop_failures_test.cpp
     loop_fetches_test.cpp)

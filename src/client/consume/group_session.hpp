@@ -95,6 +95,11 @@ class group_session {
   [[nodiscard]] steady_time deadline() const;
 
   [[nodiscard]] std::vector<assignment_change> take_news() { return assignment_.take_changes(); }
+  /// Whether the member is in no rebalance, and take_news() has or had all partitions that it knows of.
+  [[nodiscard]] bool is_settled() const {
+    if (membership().current_state() != group::membership::state::stable) return false;
+    return membership().wanted_ids().empty() && lookups_.partitions_waiting() == 0;
+  }
   [[nodiscard]] std::vector<group::offsets::committed> take_committed() { return assignment_.take_committed(); }
   using looked_up = offset_lookups::result;
   [[nodiscard]] std::vector<looked_up> take_looked_up() { return lookups_.take_results(); }

@@ -107,6 +107,7 @@ error consumer_engine::assign_topics(std::vector<std::string> topics, position f
   return assign_by_application(event::whole_topics_assigned{std::move(topics)}, may_stay,
                                [&](auto& event, const auto&) {
                                  whole_topics_ = wanted;
+                                 unfound_topics_ = wanted;
                                  event.assignment = partitions_.assign_topics(from);
                                });
 }
@@ -116,6 +117,9 @@ void consumer_engine::add_found(const action::find_partitions& reported) {
   event::partitions_paused paused_early{{}, true};
   const auto guard = lock();
   event.partitions = partitions_.add_found(reported.partitions, reported.assignment, paused_early.partitions);
+  if (partitions_.is_current_assignment(reported.assignment)) {
+    for (const found_partition& one : reported.partitions) unfound_topics_.erase(one.partition.topic);
+  }
   if (event.partitions.empty()) return;
   runtime_->post(std::move(event));
   if (!paused_early.partitions.empty()) runtime_->post(std::move(paused_early));
@@ -127,6 +131,7 @@ error consumer_engine::prepare_subscription(const std::set<std::string>& topics)
     return {client_errc::invalid_state,
             "partitions are assigned manually; call assign({}) or unsubscribe() before subscribing"};
   }
+  subscribed_at_ = after({});
   inbox_.forget_refusal();
   fetched_.look_again();
   return {};
@@ -143,6 +148,19 @@ void consumer_engine::unsubscribe() {
 }
 
 // --- what is known
+
+consumer_engine::assignment_state consumer_engine::state_of_assignment() const {
+  const auto guard = lock();
+  assignment_state out{.is_wanted = partitions_.is_chosen_by_application() || partitions_.is_chosen_by_group(),
+                       .moves = partitions_.moves_count()};
+  if (partitions_.has_moves()) return out;
+  if (partitions_.is_chosen_by_group()) {
+    if (inbox_.is_empty()) out.settled_since = std::max(group_settled_since_.load(), subscribed_at_);
+  } else if (!partitions_.reads_whole_topics() || unfound_topics_.empty()) {
+    out.settled_since = {};
+  }
+  return out;
+}
 
 consumer_metrics consumer_engine::metrics() const {
   consumer_metrics out = common_metrics();
@@ -174,13 +192,23 @@ void consumer_engine::take_group_changes(actions& step) {
   if (has_unreported_poll_.load() && has_unreported_poll_.exchange(false)) runtime_->post(event::user_polled{});
   for (const auto& reported : step.found) add_found(reported);
   for (outage& reported : step.outages) take_outage(std::move(reported));
+  // In this order, the polling thread never takes the assignment for settled between the changes of a rebalance.
+  if (!step.is_settled.value_or(true)) group_settled_since_ = never;
   for (auto& changed : step.group_changes) queue_group_change(changed);
+  if (step.is_settled.value_or(false) && group_settled_since_.load() == never) {
+    group_settled_since_ = after({});
+    wake_loop_if_asked();
+  }
   if (schedule_.deadline() != never) {  // most steps need not read the clock
     commit_overdue();
     commit_held();
   }
   if (watches_loop_) watch_loop();
   runtime_->wake_at(schedule_.deadline());
+}
+
+void consumer_engine::wake_loop_if_asked() {
+  if (wakes_after_fetches_) wake_loop_now();
 }
 
 void consumer_engine::take_outage(outage&& reported) {

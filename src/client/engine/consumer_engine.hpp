@@ -86,6 +86,21 @@ class consumer_engine final : public consumer_reader {
     return std::ranges::all_of(partitions_, [](const auto& one) { return one.second.paused; });
   }
 
+  /// Whether assignment_now() is all that this consumer is to read.
+  struct assignment_state {
+    /// The application has subscribed or assigned.
+    bool is_wanted = false;
+    /// `never` while partitions are expected, or a poll has yet to report a change. For a member, the time of its last
+    /// subscription or rebalance.
+    steady_time settled_since = never;
+    /// See partition_table::moves_count.
+    std::uint64_t moves = 0;
+  };
+  [[nodiscard]] assignment_state state_of_assignment() const;
+  [[nodiscard]] bool lacks_subscribed_topic() const {
+    return locked([&] { return partitions_.lacks_subscribed_topic(); });
+  }
+
   [[nodiscard]] consumer_metrics metrics() const;
 
   // --- polls
@@ -150,6 +165,16 @@ class consumer_engine final : public consumer_reader {
   void wake_loop() {
     nudge();
     wake_waiter();
+  }
+  /// Makes the loop, if there is one, poll again instead of waiting. Any thread.
+  void wake_loop_now();
+  /// Until the loop ends, does that after each fetch result and each rebalance. Even without records or new
+  /// partitions, they may change read_state_of() or state_of_assignment().
+  void wake_loop_after_fetches() noexcept { wakes_after_fetches_ = true; }
+  /// Empty if the partition is not assigned. Covers the progress that the loop has reported.
+  [[nodiscard]] std::optional<read_state> read_state_of(const topic_partition& partition) const {
+    return read(partition,
+                [this](const assigned_partition& one) { return std::optional(partitions_.read_state_of(one)); });
   }
   /// For consumer_metrics::failures.
   struct {
@@ -270,6 +295,8 @@ class consumer_engine final : public consumer_reader {
 
   // Strand
   void take_group_changes(actions& step) override;
+  void after_fetch() override { wake_loop_if_asked(); }
+  void wake_loop_if_asked();
   void commit_overdue();
   void commit_held();
   /// A signal handler cannot trigger tokens or wake the strand, so the strand looks for its stop. At stop_timeout, it
@@ -382,6 +409,9 @@ class consumer_engine final : public consumer_reader {
   group_inbox inbox_;
   /// Of the last assign_topics().
   std::set<std::string> whole_topics_;
+  /// Those of them whose partitions the core has not reported yet.
+  std::set<std::string> unfound_topics_;
+  steady_time subscribed_at_{};
   steady_time poll_notified_at_{};
   commit_schedule schedule_{config_};
   /// The latest lookup or commit of renew_group_offsets(), or 0.
@@ -396,6 +426,9 @@ class consumer_engine final : public consumer_reader {
   std::atomic<bool> is_applying_{false};
   std::atomic<bool> leaving_{false};
   std::atomic<bool> watches_loop_{false};
+  std::atomic<bool> wakes_after_fetches_{false};
+  /// Since when group_session::is_settled holds; `never` if it does not. The inbox has the changes that have led there.
+  std::atomic<steady_time> group_settled_since_{never};
   // Only the strand.
   bool reported_unstored_ = false;
 };

@@ -41,6 +41,7 @@ consumer_engine::loop_scope::~loop_scope() {
   engine_.loop_ = nullptr;
   engine_.signals_.reset();
   engine_.watches_loop_ = engine_.is_postponed_ = false;
+  engine_.wakes_after_fetches_ = false;
   engine_.budget_->set_shared(false);
   engine_.set_saturated(false);
   (void)engine_.partitions_.set_suspended(engine_.partitions_.all(), false);
@@ -52,6 +53,11 @@ consumer_engine::loop_scope::~loop_scope() {
   }
   if (!released.partitions.empty()) engine_.runtime_->post(std::move(released));
   engine_.metrics_.set_load(0, false, std::chrono::steady_clock::now());
+}
+
+void consumer_engine::wake_loop_now() {
+  const std::shared_ptr<loop_signals> loop = signals();
+  if (loop && !loop->has_results.exchange(true)) wake_loop();
 }
 
 void consumer_engine::watch_loop() {

@@ -13,6 +13,7 @@
 #include "client/engine/consumer_engine.hpp"
 #include "client/facade/consumer_offset_queries.hpp"
 #include "client/loops/async_run.hpp"
+#include "client/loops/sequential/catch_up_goal.hpp"
 
 namespace kafka::async {
 
@@ -118,6 +119,13 @@ void start_queries(const engine_ptr& engine, std::vector<assignment> queries, er
                                };
                                return engine->list_offsets(std::move(queries), client::after(timeout), report, stop);
                              });
+}
+
+/// For the loops that await one call of their handler at a time.
+error check_sequential(const std::string& call, bool has_handler, const consumer::run_options& options) {
+  if (!has_handler) return {client_errc::invalid_argument, call + " requires a handler"};
+  if (options.concurrency != 1) return {client_errc::invalid_argument, call + " requires a concurrency of 1"};
+  return {};
 }
 
 }  // namespace
@@ -291,6 +299,32 @@ void consumer::start_run(const engine_ptr& engine, plain_handler done, run_optio
   const auto loop =
       make_run({engine, operation, {std::move(options.on_error), options.concurrency}, std::move(handler)});
   if (error refusal = loop->start()) operation->fail(std::move(refusal));
+}
+
+void consumer::start_run_batches(const engine_ptr& engine, plain_handler done, run_options options,
+                                 batch_handler handler, error* failure) {
+  const auto operation = async_operation<>::open(*engine, std::move(done), failure);
+  error refusal = check_sequential("async_run_batches", static_cast<bool>(handler), options);
+  if (!refusal) {
+    refusal = make_batch_run(std::move(handler), {engine, operation, {std::move(options.on_error)}, {}})->start();
+  }
+  if (refusal) operation->fail(std::move(refusal));
+}
+
+void consumer::start_catch_up(const engine_ptr& engine, result_handler<bool> done, run_options options,
+                              any_handler handler, error* failure) {
+  const auto operation = async_operation<bool>::open(*engine, std::move(done), failure);
+  error refusal = check_sequential("async_catch_up", static_cast<bool>(handler), options);
+  if (!refusal) {
+    client::loop_options converted{std::move(options.on_error)};
+    const auto goal = std::make_shared<client::catch_up_goal>(*engine, converted);
+    const auto complete = [operation, goal](error why) {
+      const bool has_arrived = !why && goal->is_reached();
+      operation->complete(std::move(why), has_arrived);
+    };
+    refusal = make_run_until(goal, {engine, {operation, complete}, std::move(converted), std::move(handler)})->start();
+  }
+  if (refusal) operation->fail(std::move(refusal));
 }
 
 void consumer::start_instance_id(const engine_ptr& engine, result_handler<uuid> handler,

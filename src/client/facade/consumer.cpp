@@ -8,6 +8,7 @@
 #include "client/facade/consumer_facade.hpp"
 #include "client/facade/consumer_offset_queries.hpp"
 #include "client/facade/tool_consumer.hpp"
+#include "client/loops/sequential/catch_up_goal.hpp"
 #include "client/loops/sequential/consumer_loop.hpp"
 
 namespace kafka {
@@ -216,6 +217,17 @@ void consumer::run_batches(const loop_handler<void, const records&>& handler, st
   facade_->run("run_batches", [&](auto& engine) { client::run_batches(engine, handler, options); });
 }
 // NOLINTEND(performance-unnecessary-value-param)
+bool consumer::catch_up(const loop_handler<void, const record_view&>& handler, std::stop_token stop,
+                        const std::function<void(const error& failure)>& on_error) {
+  const auto options = client::loop_options::of_call(std::move(stop), on_error);
+  bool has_arrived = false;
+  facade_->run("catch_up", [&](auto& engine) {
+    client::catch_up_goal goal(engine, options);
+    client::run_records(engine, handler, options, &goal);
+    has_arrived = goal.is_reached();
+  });
+  return has_arrived;
+}
 void consumer::run_parallel(std::size_t threads, const loop_handler<void, const record_view&>& handler,
                             std::stop_token stop, const std::function<void(const error& failure)>& on_error) {
   if (threads == 0) throw error(client_errc::invalid_argument, "run_parallel requires at least one thread");
@@ -251,6 +263,10 @@ void consumer::run_batches(const loop_handler<void, const records&>& handler, er
 void consumer::run_parallel(std::size_t threads, const loop_handler<void, const record_view&>& handler, error& failure,
                             const std::stop_token& stop, const std::function<void(const error& failure)>& on_error) {
   call_or_report(failure, [&] { run_parallel(threads, handler, stop, on_error); });
+}
+bool consumer::catch_up(const loop_handler<void, const record_view&>& handler, error& failure,
+                        const std::stop_token& stop, const std::function<void(const error& failure)>& on_error) {
+  return call_or_report(failure, [&] { return catch_up(handler, stop, on_error); });
 }
 void consumer::seek(const topic_partition& partition, position to, error& failure) {
   call_or_report(failure, [&] { seek(partition, to); });

@@ -15,7 +15,7 @@ run_operation::run_operation(arguments&& given)
     : engine_(std::move(given.engine)),
       options_(std::move(given.options)),
       handler_(std::move(given.handler)),
-      control_(*engine_, {}, handler_.takes_token()),
+      control_(*engine_, {}, given.takes_token),
       strand_(boost::asio::make_strand(executor_of(*engine_))),
       owner_(strand_, never),
       next_advance_(strand_),
@@ -31,7 +31,7 @@ error run_operation::start() {
     return {client_errc::invalid_state, "an async_poll or another async_run is in progress"};
   }
   pending.loop = weak_from_this();
-  done_->on_cancel_with_type([weak = weak_from_this()](boost::asio::cancellation_type how) {
+  done_.on_cancel([weak = weak_from_this()](boost::asio::cancellation_type how) {
     if (const auto self = weak.lock()) self->on_cancelled(how);
   });
   owner_.async_wait([self = shared_from_this()](const boost::system::error_code&) {});
@@ -116,7 +116,7 @@ void run_operation::complete() {
   // Destroy the user's callbacks first, so that nothing they have captured outlives the operation.
   handler_ = {};
   options_.on_error = nullptr;
-  done_->complete(std::move(result_));
+  done_.complete(std::move(result_));
   next_advance_.cancel();
   owner_.cancel();
 }

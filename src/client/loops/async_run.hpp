@@ -14,10 +14,26 @@
 #include "client/async/async_operation.hpp"
 #include "client/engine/consumer_engine.hpp"
 #include "client/loops/loop_control.hpp"
+#include "client/loops/sequential/loop_goal.hpp"
 #include "client/progress/loop_options.hpp"
 #include "client/progress/shutdown_rule.hpp"
 
 namespace kafka::async {
+
+/// The application's operation that a loop completes, whatever its signature.
+struct run_completion {
+  run_completion(const std::shared_ptr<client::async_operation<>>& done)
+      : run_completion(done, [done](error why) { done->complete(std::move(why)); }) {}
+  /// `completes` must complete `done`.
+  template <class... Result>
+  run_completion(const std::shared_ptr<client::async_operation<Result...>>& done, std::function<void(error)> completes)
+      : on_cancel([done](cancel_handler cancel) { done->on_cancel_with_type(std::move(cancel)); }),
+        complete(std::move(completes)) {}
+
+  using cancel_handler = std::function<void(boost::asio::cancellation_type)>;
+  std::function<void(cancel_handler)> on_cancel;
+  std::function<void(error)> complete;
+};
 
 /// How an async_run starts and ends, whatever its concurrency. Its strand acts as the consumer's polling thread. Once
 /// the loop has started, completion handlers on the executor own this object, so it is destroyed at the latest with the
@@ -26,9 +42,11 @@ class run_operation : public client::async_loop, public std::enable_shared_from_
  public:
   struct arguments {
     std::shared_ptr<client::consumer_engine> engine;
-    std::shared_ptr<client::async_operation<>> done;
+    run_completion done;
     client::loop_options options;
     consumer::any_handler handler;
+    /// A loop that keeps its handler itself leaves `handler` empty, and sets this.
+    bool takes_token = handler.takes_token();
   };
 
   /// Starts the loop, or returns the reason why it cannot start.
@@ -108,12 +126,18 @@ class run_operation : public client::async_loop, public std::enable_shared_from_
   /// A timer that never expires. Its pending wait keeps this object alive until complete() cancels the wait.
   boost::asio::steady_timer owner_;
   boost::asio::steady_timer next_advance_;
-  const std::shared_ptr<client::async_operation<>> done_;
+  const run_completion done_;
   error result_;
 };
 
 /// The loop that awaits one record at a time.
 [[nodiscard]] std::shared_ptr<run_operation> make_sequential_run(run_operation::arguments&& given);
+/// The same, until the goal is reached.
+[[nodiscard]] std::shared_ptr<run_operation> make_run_until(std::shared_ptr<client::loop_goal> goal,
+                                                            run_operation::arguments&& given);
+/// The loop that awaits one batch at a time.
+[[nodiscard]] std::shared_ptr<run_operation> make_batch_run(consumer::batch_handler handler,
+                                                            run_operation::arguments&& given);
 /// The loop for a concurrency above 1.
 [[nodiscard]] std::shared_ptr<run_operation> make_concurrent_run(run_operation::arguments&& given);
 

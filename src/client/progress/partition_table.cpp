@@ -2,6 +2,8 @@
 // The part of partition_table that knows which partitions are assigned, paused and suspended.
 #include "client/progress/partition_table.hpp"
 
+#include <algorithm>
+
 namespace kafka::client {
 
 assigned_partition& partition_table::start(const topic_partition& where) {
@@ -113,6 +115,15 @@ bool partition_table::subscribe(const std::set<std::string>& topics) {
     subscribed_ = topics;
   }
   return true;
+}
+
+bool partition_table::lacks_subscribed_topic() const {
+  if (chosen_by_ != chooser::group) return false;
+  if (!subscribed_) return states_.empty();
+  return std::ranges::any_of(*subscribed_, [this](const std::string& topic) {
+    const auto first = states_.lower_bound({topic, 0});
+    return first == states_.end() || first->first.topic != topic;
+  });
 }
 
 bool partition_table::unsubscribe() {

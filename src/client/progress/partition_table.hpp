@@ -20,6 +20,7 @@
 #include "client/consume/assignment_change.hpp"
 #include "client/consume/consume_messages.hpp"
 #include "client/progress/assigned_partition.hpp"
+#include "client/progress/catch_up_target.hpp"
 #include "client/progress/partition_failover.hpp"
 #include "client/progress/partition_progress.hpp"
 #include "protocol/records/record_chunk.hpp"
@@ -79,6 +80,10 @@ class partition_table {
   [[nodiscard]] bool is_chosen_by_application() const noexcept { return chosen_by_ == chooser::application; }
   [[nodiscard]] bool is_chosen_by_group() const noexcept { return chosen_by_ == chooser::group; }
   [[nodiscard]] bool reads_whole_topics() const noexcept { return whole_topics_ != 0; }
+  /// Whether this is the id of the current assign_topics().
+  [[nodiscard]] bool is_current_assignment(std::uint64_t id) const noexcept { return id == whole_topics_; }
+  /// Whether a subscribed topic has no partition here. With a pattern: whether there is none at all.
+  [[nodiscard]] bool lacks_subscribed_topic() const;
 
   // --- one partition
 
@@ -173,6 +178,7 @@ class partition_table {
   }
   [[nodiscard]] std::optional<std::int64_t> lag_at(const assigned_partition& one,
                                                    std::optional<std::int64_t> offset) const;
+  [[nodiscard]] read_state read_state_of(const assigned_partition& one) const;
   /// Moves the position past a fetch result without records. Returns true if a poll must now call on_partition_end or
   /// on_position_moved.
   bool skip_empty_result(assigned_partition& one, const fetched& empty);

@@ -216,6 +216,15 @@ std::optional<std::int64_t> partition_table::lag_at(const assigned_partition& on
   return std::max<std::int64_t>(*end - *offset, 0);
 }
 
+read_state partition_table::read_state_of(const assigned_partition& one) const {
+  const std::optional<progress_mark> processed = progress_of(one, progress_stage::processed);
+  return {.processed = processed ? processed->offset : -1,
+          .high_watermark = one.log.end_offset.value_or(-1),
+          .readable_end = readable_end(one).value_or(-1),
+          .gap_end = one.log.gap_end,
+          .is_paused = one.paused};
+}
+
 std::vector<std::pair<topic_partition, std::int64_t>> partition_table::take_new_ends() {
   std::vector<std::pair<topic_partition, std::int64_t>> out;
   has_new_end_ = false;

@@ -1,25 +1,65 @@
 // SPDX-License-Identifier: Apache-2.0
-// async::consumer::async_run without a concurrency: the loop of consumer::run, with a coroutine as its handler.
+// The loops of consumer::run, run_batches and catch_up, with a coroutine as their handler.
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <memory>
 #include <optional>
 #include <utility>
 
 #include "base/assertion.hpp"
 #include "client/loops/async_run.hpp"
+#include "client/loops/sequential/batch_calls.hpp"
 #include "client/loops/sequential/sequential_loop.hpp"
 
 namespace kafka::async {
 
 namespace {
 
+/// The counterpart of client::batch_calls that makes one call for each record.
+class record_calls {
+ public:
+  record_calls(const client::consumer_engine& engine, const client::loop_control&) : engine_(engine) {}
+
+  [[nodiscard]] std::size_t records_max() const noexcept { return engine_.config().poll_records_max; }
+  void begin(client::current_poll& poll) {
+    poll_ = &poll;
+    next_ = poll.all().begin();
+  }
+  [[nodiscard]] bool has_more() const noexcept { return next_ != std::default_sentinel; }
+  [[nodiscard]] const record_view* next() {
+    while (has_more()) {
+      current_ = &*next_;
+      ++next_;
+      if (poll_->receive(*current_)) return current_;
+    }
+    return nullptr;
+  }
+  [[nodiscard]] const std::stop_token& stop() const noexcept { return poll_->stop(); }
+  [[nodiscard]] const record_view* single_record() const noexcept { return current_; }
+  void on_handler_ended(const std::exception_ptr& thrown) { poll_->on_handler_ended(thrown); }
+  void end() noexcept {
+    next_ = {};
+    current_ = nullptr;
+  }
+
+ private:
+  const client::consumer_engine& engine_;
+  client::current_poll* poll_ = nullptr;
+  records::iterator next_;
+  const record_view* current_ = nullptr;
+};
+
+/// `Calls` divides the polls into calls of a `Handler`.
+template <class Calls, class Handler>
 class sequential_run final : public run_operation {
  public:
-  explicit sequential_run(arguments&& given) : run_operation(std::move(given)) {}
+  /// `goal` may be null.
+  sequential_run(arguments&& given, Handler handler, std::shared_ptr<client::loop_goal> goal)
+      : run_operation(std::move(given)), handle_(std::move(handler)), goal_(std::move(goal)) {}
 
   [[nodiscard]] bool is_inside() const override { return strand_.running_in_this_thread() && is_attached_; }
   [[nodiscard]] error seek(const topic_partition& partition, position to) override {
@@ -42,8 +82,9 @@ class sequential_run final : public run_operation {
   enum class coroutine_state : std::uint8_t { none, running, cancelled };
 
   [[nodiscard]] bool has_coroutine() const noexcept { return coroutine_ != coroutine_state::none; }
-  [[nodiscard]] bool has_next_record() const noexcept { return next_ != std::default_sentinel; }
-  [[nodiscard]] bool is_shutting_down() const noexcept { return has_result() || must_stop(); }
+  [[nodiscard]] bool has_reached_goal() const noexcept { return goal_ && goal_->is_reached(); }
+  [[nodiscard]] bool must_end() const noexcept { return must_stop() || has_reached_goal(); }
+  [[nodiscard]] bool is_shutting_down() const noexcept { return has_result() || must_end(); }
 
   void advance() override {
     if (is_completed()) return;
@@ -53,12 +94,13 @@ class sequential_run final : public run_operation {
       if (continue_shutdown() != client::shutdown_step::finish) return;
     }
     if (has_coroutine()) return;
-    if (engine_->loops_stopped()) end_successfully();
+    if (engine_->loops_stopped() || has_reached_goal()) end_successfully();
     if (!has_result()) return;
 
-    next_ = {};
+    calls_.end();
     detach();
     loop_.reset();
+    handle_ = {};
     complete();
   }
 
@@ -72,7 +114,7 @@ class sequential_run final : public run_operation {
       return step;
     }
     try {
-      next_ = {};
+      calls_.end();
       loop_->end_poll();
       const client::shutdown_step step = loop_->continue_shutdown(requested_mode());
       if (step == client::shutdown_step::finish) return step;
@@ -86,10 +128,11 @@ class sequential_run final : public run_operation {
   /// Starts the handler on the remaining records of the last poll, or polls for more. An exception ends the loop.
   void process_records() try {
     if (!loop_) {
-      loop_.emplace(*engine_, options_, control_, [this] { return strand_.running_in_this_thread(); });
+      const auto is_on_strand = [this] { return strand_.running_in_this_thread(); };
+      loop_.emplace(*engine_, options_, control_, is_on_strand, goal_.get());
       is_attached_ = true;
     }
-    if (!has_next_record() || must_stop()) return poll();
+    if (!calls_.has_more() || must_stop()) return poll();
     loop_->keep_alive();
     start_coroutine();
   } catch (...) {
@@ -97,18 +140,18 @@ class sequential_run final : public run_operation {
   }
 
   void poll() {
-    next_ = {};
-    if (!must_stop()) (void)engine_->take_wakeup();  // discard a wakeup(), which ends polls but not loops
-    switch (loop_->poll(engine_->config().poll_records_max, [this] { return must_stop(); })) {
+    calls_.end();
+    if (!must_end()) (void)engine_->take_wakeup();  // discard a wakeup(), which ends polls but not loops
+    switch (loop_->poll(calls_.records_max(), [this] { return must_end(); })) {
       case client::sequential_loop::poll_result::records:
-        next_ = loop_->current().all().begin();
+        calls_.begin(loop_->current());
         start_coroutine();
         break;
       case client::sequential_loop::poll_result::nothing:
         wait_for_records(loop_->next_retry());
         break;
       case client::sequential_loop::poll_result::again:
-        if (!must_stop()) wake();
+        if (!must_end()) wake();
         break;
     }
   }
@@ -123,18 +166,19 @@ class sequential_run final : public run_operation {
     boost::asio::co_spawn(strand_, handle_records(), boost::asio::bind_cancellation_slot(cancel_.slot(), on_end));
   }
 
-  /// Calls the handler for each remaining record of the poll, but returns early when it is time to commit. The early
+  /// Calls the handler for the remaining records of the poll, but returns early when it is time to commit. The early
   /// return also lets other work of the executor run on this thread if the handler never suspends.
   boost::asio::awaitable<void> handle_records() {
     client::current_poll& polled = loop_->current();
-    for (; has_next_record() && !must_stop(); ++next_) {
-      if (!polled.receive(*next_)) continue;
+    while (!must_stop()) {
+      const auto* const input = calls_.next();
+      if (!input) break;
       // A handler must not inherit what an earlier one has set.
       co_await boost::asio::this_coro::throw_if_cancelled(true);
       co_await boost::asio::this_coro::reset_cancellation_state();
       std::exception_ptr thrown;
       try {
-        co_await handler_(*next_, polled.stop());
+        co_await handle_(*input, calls_.stop());
       } catch (...) {
         thrown = std::current_exception();
       }
@@ -145,10 +189,9 @@ class sequential_run final : public run_operation {
       }
       // A handler that catches all exceptions also returns after its cancellation, with its work undone.
       if (coroutine_ == coroutine_state::cancelled) throw client::cancelled_by_user();
-      polled.on_handler_ended(thrown);
+      calls_.on_handler_ended(thrown);
       if (polled.is_keep_alive_due()) {
         polled.schedule_next_keep_alive();
-        ++next_;
         break;
       }
     }
@@ -156,7 +199,7 @@ class sequential_run final : public run_operation {
 
   void on_coroutine_ended(const std::exception_ptr& thrown) {
     coroutine_ = coroutine_state::none;
-    if (thrown) end_with(thrown, has_next_record() ? &*next_ : nullptr);
+    if (thrown) end_with(thrown, calls_.single_record());
     advance();
   }
 
@@ -174,11 +217,12 @@ class sequential_run final : public run_operation {
     loop_->current().detach();
   }
 
+  Handler handle_;
+  const std::shared_ptr<client::loop_goal> goal_;
   std::optional<client::sequential_loop> loop_;
   /// `loop_` exists, and uses the engine.
   bool is_attached_ = false;
-  /// The record that is being handled, or else the next record to handle.
-  records::iterator next_;
+  Calls calls_{*engine_, control_};
   coroutine_state coroutine_ = coroutine_state::none;
   boost::asio::cancellation_signal cancel_;
 };
@@ -186,7 +230,20 @@ class sequential_run final : public run_operation {
 }  // namespace
 
 std::shared_ptr<run_operation> make_sequential_run(run_operation::arguments&& given) {
-  return std::make_shared<sequential_run>(std::move(given));
+  return make_run_until(nullptr, std::move(given));
+}
+
+std::shared_ptr<run_operation> make_run_until(std::shared_ptr<client::loop_goal> goal,
+                                              run_operation::arguments&& given) {
+  using record_run = sequential_run<record_calls, consumer::any_handler>;
+  consumer::any_handler handler = std::exchange(given.handler, {});
+  return std::make_shared<record_run>(std::move(given), std::move(handler), std::move(goal));
+}
+
+std::shared_ptr<run_operation> make_batch_run(consumer::batch_handler handler, run_operation::arguments&& given) {
+  using batch_run = sequential_run<client::batch_calls, consumer::batch_handler>;
+  given.takes_token = handler.takes_token();
+  return std::make_shared<batch_run>(std::move(given), std::move(handler), nullptr);
 }
 
 }  // namespace kafka::async

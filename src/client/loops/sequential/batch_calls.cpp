@@ -152,7 +152,9 @@ void batch_calls::on_handler_ended(const std::exception_ptr& thrown) {
 std::size_t batch_calls::processed_count() const noexcept {
   // An iteration that ends early counts as in a poll loop: before its next poll, or before it closes.
   if (!iterated_->has_begun()) return count_;
-  if (control_.is_stopped()) return iterated_->passed();
+  // A cancellation or async_close ends the loop without a stop.
+  const bool is_ending = control_.is_stopped() || control_.signals()->stopped_at() != never;
+  if (is_ending) return iterated_->passed();
   return iterated_->reached();
 }
 

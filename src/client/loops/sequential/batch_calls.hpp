@@ -42,6 +42,11 @@ class batch_calls {
   [[nodiscard]] const records* next();
   /// The token for the handler of that batch.
   [[nodiscard]] const std::stop_token& stop() const noexcept { return stop_; }
+  /// The record of that batch, if it has only one; otherwise null.
+  [[nodiscard]] const record_view* single_record() const noexcept {
+    if (count_ != 1 || views_.empty()) return nullptr;
+    return &views_[pieces_.front().first];
+  }
   /// `thrown` is the handler's exception, or null. Throws what ends the loop.
   void on_handler_ended(const std::exception_ptr& thrown);
   /// Releases the last batch, and leaves out the rest of the poll.

@@ -21,12 +21,12 @@ std::exception_ptr caught() {
   return out;
 }
 
-/// Polls until the loop is stopped. `handle` processes the current poll, and returns how many records the next one may
-/// have.
+/// Polls until the loop is stopped or has reached its goal. `handle` processes the current poll, and returns how many
+/// records the next one may have.
 template <class Handle>
 void poll_until_stopped(consumer_engine& engine, const loop_control& control, sequential_loop& loop,
                         const Handle& handle) {
-  const std::function<bool()> must_stop = [&] { return control.is_stopped(); };
+  const std::function<bool()> must_stop = [&] { return control.is_stopped() || loop.has_reached_goal(); };
   std::size_t records_max = engine.config().poll_records_max;
   while (!must_stop()) {
     switch (loop.poll(records_max, must_stop)) {
@@ -55,10 +55,11 @@ void await_shutdown(consumer_engine& engine, sequential_loop& loop, std::excepti
   }
 }
 
-/// The blocking loop.
+/// The blocking loop. `goal` may be null.
 template <class Handle>
-void run_polls(consumer_engine& engine, const loop_options& options, loop_control& control, const Handle& handle) {
-  sequential_loop loop(engine, options, control);
+void run_polls(consumer_engine& engine, const loop_options& options, loop_control& control, loop_goal* goal,
+               const Handle& handle) {
+  sequential_loop loop(engine, options, control, nullptr, goal);
   std::exception_ptr thrown;
   try {
     poll_until_stopped(engine, control, loop, handle);
@@ -113,9 +114,9 @@ void handle_batches(consumer_engine& engine, const loop_control& control, sequen
 }  // namespace
 
 void run_records(consumer_engine& engine, const loop_handler<void, const record_view&>& handler,
-                 const loop_options& options) {
+                 const loop_options& options, loop_goal* goal) {
   loop_control control(engine, options.stop, handler.takes_token());
-  run_polls(engine, options, control, [&](sequential_loop& loop) {
+  run_polls(engine, options, control, goal, [&](sequential_loop& loop) {
     handle_records(engine, control, loop, handler);
     loop.end_poll();
     return engine.config().poll_records_max;
@@ -126,7 +127,7 @@ void run_batches(consumer_engine& engine, const loop_handler<void, const records
                  const loop_options& options) {
   loop_control control(engine, options.stop, handler.takes_token());
   batch_calls calls(engine, control);
-  run_polls(engine, options, control, [&](sequential_loop& loop) {
+  run_polls(engine, options, control, nullptr, [&](sequential_loop& loop) {
     handle_batches(engine, control, loop, calls, handler);
     loop.end_poll();
     return calls.records_max();

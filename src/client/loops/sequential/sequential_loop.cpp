@@ -15,9 +15,10 @@ constexpr std::chrono::milliseconds commit_overdue_after{200};
 }  // namespace
 
 sequential_loop::sequential_loop(consumer_engine& engine, const loop_options& options, loop_control& control,
-                                 std::function<bool()> is_on_strand)
+                                 std::function<bool()> is_on_strand, loop_goal* goal)
     : engine_(engine),
       control_(control),
+      goal_(goal),
       errors_(engine, options),
       current_(engine, control, record_loop::style::sequential, std::move(is_on_strand)) {
   errors_.check_membership();
@@ -27,7 +28,8 @@ sequential_loop::poll_result sequential_loop::poll(std::size_t records_max, cons
   end_poll();
   errors_.report_handler_failures(control_);
   errors_.check_background_errors();
-  if (must_stop()) return poll_result::again;
+  // The goal is checked when no polled record is left, so that a later loop need not fetch anything again.
+  if (must_stop() || update_goal()) return poll_result::again;
 
   error failure;
   std::vector<record_chunk> chunks = current_.failures().take_due();
@@ -37,10 +39,18 @@ sequential_loop::poll_result sequential_loop::poll(std::size_t records_max, cons
     if (current_.all().size() > 1) engine_.commit_by(after(commit_overdue_after));
     if (!failure) return poll_result::records;
   }
+  if (failure && goal_) goal_->on_poll_error(failure);
   errors_.check_poll(failure);
   engine_.commit_progress();  // a callback may have called seek
-  if (failure) return poll_result::again;
+  // Even a poll without records may have applied an assignment, or moved a position.
+  if (failure || update_goal()) return poll_result::again;
   return poll_result::nothing;
+}
+
+bool sequential_loop::update_goal() {
+  if (!goal_) return false;
+  goal_->update();
+  return goal_->is_reached();
 }
 
 void sequential_loop::keep_alive() {
