@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // loop_cases BROKERS TOPIC CASE LOOP HANDLERS: measures one situation of a consumer's loop, and prints one number.
-// bench/concurrency fills the topics, and names the cases and their units. LOOP is run, run_parallel or async_run. With
-// the headers of a release that has no failure policy, only the cases `quiet` and `cpu` exist.
+// bench/concurrency fills the topics, and names the cases and their units. LOOP is run, run_parallel or async_run, and
+// for `backlog` one of the sequential loops. With the headers of a release that has no failure policy, only the cases
+// `quiet` and `cpu` exist.
 #include <algorithm>
 #include <atomic>
 #include <boost/asio/detached.hpp>
@@ -181,6 +182,46 @@ double waiting(scene on, std::size_t count) {
   return 1e6 * static_cast<double>(std::clock() - begun) / CLOCKS_PER_SEC / static_cast<double>(count);
 }
 
+/// Nanoseconds of CPU time for each record of a whole topic, which a consumer without a group only counts.
+double backlog(scene on) {
+  on.config.group_id.clear();
+  std::int64_t left = 0;
+  {
+    kafka::consumer asking(on.config);
+    for (const auto& [where, end] : asking.end_offsets(asking.partitions_of(on.topics.front()))) left += end;
+  }
+  const auto count = static_cast<double>(left);
+  const auto handle = [&](auto& consumer, const kafka::record_view&) {
+    if (--left == 0 && !on.loop.ends_with("catch_up")) consumer.stop();
+  };
+  const auto handle_all = [&](auto& consumer, const kafka::records& batch) {
+    for (const kafka::record_view& record : batch) handle(consumer, record);
+  };
+
+  const std::clock_t begun = std::clock();
+  if (on.loop.starts_with("async_")) {
+    asio::io_context context;
+    kafka::async::consumer consumer(context, on.config);
+    consumer.assign_topics(on.topics, kafka::position::oldest());
+    const auto each = [&](const kafka::record_view& one) -> asio::awaitable<void> { co_return handle(consumer, one); };
+    const auto all = [&](const kafka::records& some) -> asio::awaitable<void> { co_return handle_all(consumer, some); };
+    const auto close = [&](boost::system::error_code, auto...) { consumer.async_close(asio::detached); };
+    if (on.loop == "async_run") consumer.async_run(each, close);
+    if (on.loop == "async_run_batches") consumer.async_run_batches(all, close);
+    if (on.loop == "async_catch_up") consumer.async_catch_up(each, close);
+    context.run();
+  } else {
+    kafka::consumer consumer(on.config);
+    consumer.assign_topics(on.topics, kafka::position::oldest());
+    const auto each = [&](const kafka::record_view& one) { handle(consumer, one); };
+    if (on.loop == "run") consumer.run(each);
+    if (on.loop == "run_batches") consumer.run_batches([&](const kafka::records& some) { handle_all(consumer, some); });
+    if (on.loop == "catch_up") consumer.catch_up(each);
+  }
+  if (left != 0) throw std::runtime_error(on.loop + " has not read the whole topic");
+  return 1e9 * static_cast<double>(std::clock() - begun) / CLOCKS_PER_SEC / count;
+}
+
 #endif
 
 double measure(scene on, const std::string& name) {
@@ -188,6 +229,7 @@ double measure(scene on, const std::string& name) {
   if (name == "cpu") return cpu(on);
 #if __has_include(<kafka/failure_policy.hpp>)
   if (name == "join" || name == "join-retries") return join(on, name != "join");
+  if (name == "backlog") return backlog(on);
   if (name == "flaky") return flaky(on);
   if (name.starts_with("waiting-")) return waiting(on, std::stoul(name.substr(name.find('-') + 1)));
   on.config.on_failure.attempts = 5;

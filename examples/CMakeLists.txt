@@ -81,6 +81,7 @@ kafka_example(gateway ASIO EXPECT "offset 0.*(producer: closed.*${replies}|${rep
 kafka_example(pipelined_gateway ASIO SERVICE Gateway)
 kafka_example(http_service ASIO SERVICE HttpService)
 kafka_example(async_member ASIO EXPECT "delivered: parcel 0.*delivered: parcel 19.*committed offset: 20")
+kafka_example(insert_in_bulk ASIO EXPECT "2000 clicks inserted")
 kafka_example(async_loop ASIO SERVICE Billing)
 kafka_example(http_calls ASIO SERVICE HttpCalls)
 kafka_example(thread_pool_service ASIO SERVICE PoolService)

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Loads a compacted topic into an in-memory table before the first lookup, then keeps the table up to date.
-#include <algorithm>
 #include <chrono>
 #include <iostream>
 #include <kafka/admin.hpp>
@@ -17,16 +16,15 @@ namespace {
 class price_table {
  public:
   explicit price_table(const std::string& brokers)
-      : consumer_({.bootstrap_servers = brokers,
-                   .offset_reset = kafka::offset_reset::earliest,  // if retention overtakes the load
-                   .log = kafka::log_to_stderr}) {
-    const auto partitions = consumer_.partitions_of("prices");  // assigned() is empty until the topic is looked up
+      : consumer_({.bootstrap_servers = brokers, .log = kafka::log_to_stderr}) {
+    const auto remember = [this](const kafka::record_view& change) { apply(change); };
     consumer_.assign_topics({"prices"}, kafka::position::oldest());
-    const auto is_at_end = [&](const kafka::topic_partition& one) { return consumer_.is_at_end(one); };
-    while (!std::all_of(partitions.begin(), partitions.end(), is_at_end)) {
-      apply(consumer_.poll(std::chrono::milliseconds(100)));
-    }
-    follower_ = std::jthread([this](const std::stop_token& stop) { follow(stop); });
+    consumer_.catch_up(remember);
+    follower_ = std::jthread([this, remember](const std::stop_token& stop) {
+      kafka::error failure;
+      consumer_.run(remember, failure, stop);
+      if (failure) std::cerr << failure.what() << '\n';
+    });
   }
 
   [[nodiscard]] std::optional<std::string> find(const std::string& article) const {
@@ -36,22 +34,12 @@ class price_table {
   }
 
  private:
-  void follow(const std::stop_token& stop) {
-    while (!stop.stop_requested()) {
-      kafka::error failure;
-      apply(consumer_.poll(std::chrono::minutes(1), stop, failure));
-      if (failure) std::cerr << failure.what() << '\n';
-    }
-  }
-
-  void apply(const kafka::records& changes) {
+  void apply(const kafka::record_view& change) {
     const std::lock_guard lock(mutex_);
-    for (const kafka::record_view& change : changes) {
-      if (change.value().is_null()) {
-        prices_.erase(change.key().str());  // a tombstone
-      } else {
-        prices_[change.key().str()] = change.value().str();
-      }
+    if (change.value().is_null()) {
+      prices_.erase(change.key().str());  // a tombstone
+    } else {
+      prices_[change.key().str()] = change.value().str();
     }
   }
 

@@ -50,6 +50,8 @@ inline const std::vector<consuming_example> consuming_examples{
      .prints_each = "ship "},
     {.name = "documented_group", .input = "parcels", .group = "packing", .prints = "20 packed",
      .prints_each = "pack ", .handles_sigterm = true},
+    {.name = "insert_in_bulk", .input = "clicks", .group = "warehouse", .prints = "2000 clicks inserted",
+     .after_denied_read = reaction::continues},
     {.name = "order_per_key", .input = "bookings", .partitions = 3, .group = "bank",
      .prints = "1000 bookings of 20 accounts, 0 out of order", .after_denied_read = reaction::continues},
     {.name = "process_batches", .input = "clicks", .group = "archivers", .output = "archive",

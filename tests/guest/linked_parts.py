@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """linked_parts.py PRODUCER CONSUMER: fails unless each of the two programs has the machines and codecs of its own client, and none
-of the other's."""
+of the other's. The consumer calls poll and run, and must not have the parts of other loops."""
 import subprocess
 import sys
 
@@ -10,6 +10,7 @@ PRODUCING = ("client::produce_machine::", "client::transaction::", "protocol::en
 CONSUMING = ("client::fetch_machine::", "client::group_session::", "group::member::", "group::consumer_member::",
              "make_assignor(", "protocol::decode<kafka::protocol::fetch_response>",
              "protocol::encode<kafka::protocol::join_group_request>")
+OTHER_LOOPS = ("client::catch_up_goal::", "client::batch_calls::")
 
 
 def problems_of(program: str, own: tuple[str, ...], others: tuple[str, ...]) -> list[str]:
@@ -20,7 +21,7 @@ def problems_of(program: str, own: tuple[str, ...], others: tuple[str, ...]) -> 
 
 def main() -> None:
     producer, consumer = sys.argv[1:]
-    problems = problems_of(producer, PRODUCING, CONSUMING) + problems_of(consumer, CONSUMING, PRODUCING)
+    problems = problems_of(producer, PRODUCING, CONSUMING) + problems_of(consumer, CONSUMING, PRODUCING + OTHER_LOOPS)
     if problems:
         sys.exit("\n".join(problems))
 

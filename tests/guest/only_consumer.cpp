@@ -7,5 +7,6 @@
 int main() {
   kafka::consumer consumer({.bootstrap_servers = "localhost:9092"});
   consumer.subscribe({"orders"});
+  consumer.run([](const kafka::record_view&) {});
   return consumer.poll(std::chrono::seconds(1)).empty() ? 1 : 0;
 }
