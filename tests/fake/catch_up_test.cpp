@@ -104,6 +104,15 @@ struct table_scene : group_cluster {
       action();
     });
   }
+  /// Lets fetches fail for two seconds, in which the ends are looked up. Then changes the log, and lets them succeed.
+  [[nodiscard]] std::jthread before_first_fetch(const std::function<void()>& change) {
+    cluster.control(api_key::fetch,
+                    [](const fake_request& fetch) { return fetch.fail(broker_errc::not_leader_or_follower); });
+    return later(2s, [this, change] {
+      change();
+      cluster.remove_all_controls();
+    });
+  }
   [[nodiscard]] values sorted() const {
     values out = handled;
     std::ranges::sort(out);
@@ -178,20 +187,13 @@ TEST_CASE_METHOD(table_scene,
                  "catch_up misses no key whose record is compacted in favour of one beyond its first end") {
   config.poll_records_max = 1;
   append({"a1", "b1", "c1"});
-  // The ends are looked up before the compaction, and the records are fetched after it.
-  std::atomic<bool> is_compacted = false;
-  cluster.control(api_key::fetch, [&](const fake_request& fetch) {
-    return is_compacted ? fetch.pass() : fetch.fail(broker_errc::not_leader_or_follower);
-  });
-  const std::jthread cleaner = later(2s, [&] {
+  const std::jthread cleaner = before_first_fetch([&] {
     append({"d1", "b2", "e1"});
     cluster.compact("t", 0);
-    is_compacted = true;
   });
   assign();
   CHECK(catch_up());
   CHECK(handled == values{"a1", "c1", "d1", "b2", "e1"});
-  cluster.remove_all_controls();
 }
 
 TEST_CASE_METHOD(table_scene, "catch_up ends on a busy compacted topic once its way has no further gap") {
@@ -281,7 +283,7 @@ TEST_CASE_METHOD(table_scene, "catch_up repeats a lookup of the ends that has fa
 TEST_CASE_METHOD(table_scene, "catch_up does not take a position beyond the log for its end") {
   append({"a"});
   append({"b"}, 1);
-  cluster.set_latency(api_key::fetch, 300ms, 300ms);
+  const std::jthread waiting = before_first_fetch([] {});
   assign({"t"}, position::at(100));
   CHECK(catch_up());
   CHECK(sorted() == values{"a", "b"});
@@ -289,18 +291,28 @@ TEST_CASE_METHOD(table_scene, "catch_up does not take a position beyond the log 
 
 TEST_CASE_METHOD(table_scene, "catch_up ends if the log is truncated before its first end") {
   append({"a", "b", "c"});
-  std::atomic<bool> is_truncated = false;
-  cluster.control(api_key::fetch, [&](const fake_request& fetch) {
-    return is_truncated ? fetch.pass() : fetch.fail(broker_errc::not_leader_or_follower);
-  });
-  const std::jthread election = later(2s, [&] {
-    cluster.elect_uncleanly("t", 0, 1, 2);
-    is_truncated = true;
-  });
+  const std::jthread election = before_first_fetch([&] { cluster.elect_uncleanly("t", 0, 1, 2); });
   assign();
   CHECK(catch_up());
   CHECK(handled == values{"a", "b"});
-  cluster.remove_all_controls();
+}
+
+TEST_CASE_METHOD(table_scene, "catch_up reads to the end of a topic that is recreated meanwhile") {
+  config.poll_records_max = 1;
+  on_error = [](const error&) {};
+  append({"old"});
+  assign();
+  REQUIRE(catch_up());
+  const std::jthread recreation = before_first_fetch([&] {
+    cluster.delete_topic("t");
+    cluster.create_topic("t", 2);
+    append({"a", "b", "c", "d"});
+  });
+  pass(1s);  // for the fetch that waits at the broker
+  context.poll();
+  append({"lost"});
+  CHECK(catch_up());
+  CHECK(handled == values{"old", "a", "b", "c", "d"});
 }
 
 TEST_CASE_METHOD(table_scene, "catch_up waits for a paused partition, and says so") {

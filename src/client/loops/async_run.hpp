@@ -46,7 +46,7 @@ class run_operation : public client::async_loop, public std::enable_shared_from_
     client::loop_options options;
     consumer::any_handler handler;
     /// A loop that keeps its handler itself leaves `handler` empty, and sets this.
-    bool takes_token = handler.takes_token();
+    bool takes_token = false;
   };
 
   /// Starts the loop, or returns the reason why it cannot start.

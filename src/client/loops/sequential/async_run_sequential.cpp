@@ -237,6 +237,7 @@ std::shared_ptr<run_operation> make_run_until(std::shared_ptr<client::loop_goal>
                                               run_operation::arguments&& given) {
   using record_run = sequential_run<record_calls, consumer::any_handler>;
   consumer::any_handler handler = std::exchange(given.handler, {});
+  given.takes_token = handler.takes_token();
   return std::make_shared<record_run>(std::move(given), std::move(handler), std::move(goal));
 }
 
