@@ -40,7 +40,6 @@ kafka_sources(asio_kafka_consumer_fast GROUP loops
   loops/parallel/parallel_loop_polling.cpp
   loops/parallel/parallel_loop_progress.cpp
   loops/sequential/batch_calls.cpp
-  loops/sequential/catch_up_goal.cpp
   loops/sequential/consumer_loop.cpp
   loops/sequential/current_poll.cpp
   loops/sequential/failed_partitions.cpp
@@ -50,6 +49,9 @@ kafka_sources(asio_kafka_consumer_fast GROUP loops
 kafka_sources(asio_kafka_consumer_cold GROUP failures
   progress/failure_rules.cpp
   progress/letter.cpp)
+# Apart from the loops, or the compiler would guess that their goal is this one, and refer to its functions.
+kafka_sources(asio_kafka_consumer_cold GROUP catch_up
+  loops/sequential/catch_up_goal.cpp)
 # Each consumer has one, but only its loops need the failure rules.
 kafka_sources(asio_kafka_consumer_cold GROUP letter_allowance
   progress/letter_allowance.cpp)

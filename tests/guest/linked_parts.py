@@ -10,7 +10,7 @@ PRODUCING = ("client::produce_machine::", "client::transaction::", "protocol::en
 CONSUMING = ("client::fetch_machine::", "client::group_session::", "group::member::", "group::consumer_member::",
              "make_assignor(", "protocol::decode<kafka::protocol::fetch_response>",
              "protocol::encode<kafka::protocol::join_group_request>")
-OTHER_LOOPS = ("client::catch_up_goal::", "client::batch_calls::")
+OTHER_LOOPS = ("client::catch_up_goal::update(", "client::catch_up_goal::is_reached(", "client::batch_calls::next(")
 
 
 def problems_of(program: str, own: tuple[str, ...], others: tuple[str, ...]) -> list[str]:

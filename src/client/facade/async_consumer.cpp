@@ -13,7 +13,6 @@
 #include "client/engine/consumer_engine.hpp"
 #include "client/facade/consumer_offset_queries.hpp"
 #include "client/loops/async_run.hpp"
-#include "client/loops/sequential/catch_up_goal.hpp"
 
 namespace kafka::async {
 
@@ -317,7 +316,7 @@ void consumer::start_catch_up(const engine_ptr& engine, result_handler<bool> don
   error refusal = check_sequential("async_catch_up", static_cast<bool>(handler), options);
   if (!refusal) {
     client::loop_options converted{std::move(options.on_error)};
-    const auto goal = std::make_shared<client::catch_up_goal>(*engine, converted);
+    const auto goal = client::make_catch_up_goal(*engine, converted);
     const auto complete = [operation, goal](error why) {
       const bool has_arrived = !why && goal->is_reached();
       operation->complete(std::move(why), has_arrived);

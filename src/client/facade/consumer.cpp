@@ -8,7 +8,6 @@
 #include "client/facade/consumer_facade.hpp"
 #include "client/facade/consumer_offset_queries.hpp"
 #include "client/facade/tool_consumer.hpp"
-#include "client/loops/sequential/catch_up_goal.hpp"
 #include "client/loops/sequential/consumer_loop.hpp"
 
 namespace kafka {
@@ -222,9 +221,9 @@ bool consumer::catch_up(const loop_handler<void, const record_view&>& handler, s
   const auto options = client::loop_options::of_call(std::move(stop), on_error);
   bool has_arrived = false;
   facade_->run("catch_up", [&](auto& engine) {
-    client::catch_up_goal goal(engine, options);
-    client::run_records(engine, handler, options, &goal);
-    has_arrived = goal.is_reached();
+    const auto goal = client::make_catch_up_goal(engine, options);
+    client::run_records(engine, handler, options, goal.get());
+    has_arrived = goal->is_reached();
   });
   return has_arrived;
 }

@@ -19,6 +19,10 @@ constexpr std::chrono::seconds handover_time{15};
 
 }  // namespace
 
+std::shared_ptr<loop_goal> make_catch_up_goal(consumer_engine& engine, const loop_options& options) {
+  return std::make_shared<catch_up_goal>(engine, options);
+}
+
 void catch_up_goal::update() {
   // The poll reports a closed consumer.
   if (is_reached_ || engine_.is_closed()) return;

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <memory>
+
 #include <kafka/error.hpp>
 
 #include "base/time.hpp"
+#include "client/progress/loop_options.hpp"
 
 namespace kafka::client {
+
+class consumer_engine;
 
 /// What ends a sequential loop without a stop. It is an interface so that only programs that call catch_up contain its
 /// code. For the loop's thread or strand.
@@ -27,5 +32,8 @@ class loop_goal {
   loop_goal() = default;
   ~loop_goal() = default;
 };
+
+/// See catch_up_goal, whose header only its own source may include.
+[[nodiscard]] std::shared_ptr<loop_goal> make_catch_up_goal(consumer_engine& engine, const loop_options& options);
 
 }  // namespace kafka::client
