@@ -10,13 +10,6 @@
 
 namespace kafka::client {
 
-namespace {
-
-/// A write may fail at once, so even a policy without a backoff waits this long before the next.
-constexpr std::chrono::milliseconds resend_backoff_min{100};
-
-}  // namespace
-
 void letter_outbox::send(consumer_engine& engine, const topic_partition& source,
                          const std::shared_ptr<pending_letter>& letter) {
   {
@@ -46,8 +39,7 @@ void letter_outbox::resend_due(consumer_engine& engine) {
 
 void letter_outbox::schedule_resend(const failure_policy& policy, const topic_partition& source,
                                     const std::shared_ptr<pending_letter>& letter) {
-  const std::chrono::milliseconds first = std::max(policy.backoff, resend_backoff_min);
-  const backoff delays{first, std::max(first, policy.backoff_max)};
+  const backoff delays = outage_backoff_of(policy);
   random_source jitter(system::random_number());
   resends_.emplace(after(delays.wait(letter->failed_writes, jitter)), resend{source, letter});
   ++letter->failed_writes;

@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/progress/failure_rules.hpp"
 
-#include <algorithm>
 #include <string_view>
 #include <system_error>
-
-#include "base/backoff.hpp"
 
 namespace kafka::client {
 
@@ -130,7 +127,7 @@ failure_verdict judge_failure(const failure_policy& policy, const failed_call& c
   if (action != failure_action::wait) count.attempts = attempt;
 
   if (out.next == failure_verdict::step::retry) {
-    const backoff delays{policy.backoff, std::max(policy.backoff, policy.backoff_max)};
+    const backoff delays = out.hold ? outage_backoff_of(policy) : backoff_of(policy);
     random_source jitter(call.random);
     out.wait = delays.wait(count.failures, jitter);
     ++count.failures;

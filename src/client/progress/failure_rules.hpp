@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstdint>
@@ -12,6 +13,7 @@
 #include <kafka/failure_policy.hpp>
 #include <kafka/record.hpp>
 
+#include "base/backoff.hpp"
 #include "base/time.hpp"
 #include "client/progress/letter_allowance.hpp"
 
@@ -78,6 +80,18 @@ inline std::atomic<exception_unwrapper> asio_unwrapper{nullptr};  // NOLINT(*-av
   return !policy.dead_letters.topic.empty();
 }
 
+/// The waits between a record's attempts.
+[[nodiscard]] inline backoff backoff_of(const failure_policy& policy) noexcept {
+  return {policy.backoff, std::max(policy.backoff, policy.backoff_max)};
+}
+
+/// The same for retries that the application has not asked for, and that no number of attempts ends: those of a record
+/// that the allowance holds back, and of a letter. They must not become a busy loop if the policy has no backoff.
+[[nodiscard]] inline backoff outage_backoff_of(const failure_policy& policy) noexcept {
+  const std::chrono::milliseconds first = std::max(policy.backoff, std::chrono::milliseconds(100));
+  return {first, std::max(first, policy.backoff_max)};
+}
+
 /// Applies the policy for all loops: a retry, a dead letter or the end of the loop. Share groups then apply their
 /// delivery limit. Updates `count` and `allowance`. It calls the application's `classify`, so hold no lock.
 [[nodiscard]] failure_verdict judge_failure(const failure_policy& policy, const failed_call& call, failure_count& count,
@@ -85,7 +99,9 @@ inline std::atomic<exception_unwrapper> asio_unwrapper{nullptr};  // NOLINT(*-av
 
 /// Whether a dead letter that has failed with `why` may succeed later, without anybody's help.
 [[nodiscard]] inline bool is_letter_retriable(const error& why) noexcept {
+  // The first is for a topic that has never existed, and the second for one that was deleted after a letter.
   if (why.underlying_code() == broker_errc::unknown_topic_or_partition) return false;
+  if (why.underlying_code() == broker_errc::unknown_topic_id) return false;
   return why.retriable();
 }
 
