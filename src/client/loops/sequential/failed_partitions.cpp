@@ -2,12 +2,21 @@
 #include "client/loops/sequential/failed_partitions.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "base/assertion.hpp"
 #include "protocol/records/record_copy.hpp"
 
 namespace kafka::client {
+
+namespace {
+
+/// Most failed records pass or get their letter within this time. It is better that other partitions wait so long for
+/// room in prefetch_bytes_max, than that all waiting partitions are fetched again.
+constexpr std::chrono::seconds usual_wait_max{1};
+
+}  // namespace
 
 failed_partitions::identity failed_partitions::identity_of(const record_view& record) const {
   return {record.offset(), record.leader_epoch(), record.timestamp(), engine_.topic_of(record.to_topic_partition())};
@@ -21,6 +30,11 @@ const failed_record* failed_partitions::find(const record_view& record) const {
 }
 
 void failed_partitions::add(const record_view& record, failed_record waiting, std::uint64_t seek_version) {
+  const bool is_first_failure = find(record) == nullptr;
+  if (is_first_failure) {
+    keeps_fetched_until_ = after(usual_wait_max);
+    engine_.set_saturated(true);
+  }
   failed_.insert_or_assign(record.to_topic_partition(), failure{std::move(waiting), identity_of(record), seek_version});
 }
 
@@ -95,6 +109,10 @@ void failed_partitions::apply_written_letters() {
 
 std::vector<record_chunk> failed_partitions::take_due() {
   apply_written_letters();
+  if (keeps_fetched_until_ != never && after({}) >= keeps_fetched_until_) {
+    keeps_fetched_until_ = never;
+    engine_.set_saturated(false);
+  }
   const bool must_poll = std::exchange(must_poll_next_, false);
   if (failed_.empty()) {
     next_check_ = never;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -56,7 +57,7 @@ class failed_partitions {
   /// from polling.
   [[nodiscard]] std::vector<record_chunk> take_due();
   /// When to call take_due() again at the latest.
-  [[nodiscard]] steady_time next_check() const noexcept { return next_check_; }
+  [[nodiscard]] steady_time next_check() const noexcept { return std::min(next_check_, keeps_fetched_until_); }
   void check_soon() noexcept { next_check_ = {}; }
 
   /// Suspends partitions whose revocation waits for dead letters. Their records are not retried.
@@ -109,6 +110,8 @@ class failed_partitions {
   /// take_due() examines `failed_` at this time, or when consumer_engine::change_count() differs from this value.
   steady_time next_check_ = never;
   std::uint64_t checked_change_count_ = 0;
+  /// Until then, the fetched records of suspended partitions are not dropped for others. `never` while they may be.
+  steady_time keeps_fetched_until_ = never;
   /// The last take_due() has returned records.
   bool must_poll_next_ = false;
 };
