@@ -59,9 +59,12 @@ kafka_add_test(fake_groups VIRTUAL_TIME SOURCES
 kafka_add_test(fake_loops VIRTUAL_TIME SOURCES
     async_batches_test.cpp
     catch_up_test.cpp
+    loop_allowance_test.cpp
     loop_endings_test.cpp
     loop_failures_test.cpp
-    loop_fetches_test.cpp)
+    loop_fetches_test.cpp
+    loop_halving_test.cpp
+    loop_letters_test.cpp)
 
 kafka_add_test(fake_producer VIRTUAL_TIME SOURCES
     producer_batches_test.cpp
@@ -99,6 +102,7 @@ kafka_add_test(fake_clients VIRTUAL_TIME SOURCES
     older_brokers_test.cpp
     other_servers_test.cpp
     request_metrics_test.cpp
+    share_allowance_test.cpp
     share_callbacks_test.cpp
     share_cancellation_test.cpp
     share_consumer_test.cpp

@@ -101,9 +101,11 @@ struct any_loop : group_cluster {
     if (thread_.joinable()) thread_.join();
   }
 
-  [[nodiscard]] failure_counts counts() const {
-    return (blocking ? blocking->metrics() : copier ? copier->metrics() : asynchronous->metrics()).failures;
+  [[nodiscard]] consumer_metrics metrics() const {
+    if (blocking) return blocking->metrics();
+    return copier ? copier->metrics() : asynchronous->metrics();
   }
+  [[nodiscard]] failure_counts counts() const { return metrics().failures; }
   /// The values for which the handler has returned, of those that begin with `prefix`.
   [[nodiscard]] values handled(std::string_view prefix = {}) {
     const std::lock_guard lock(mutex);

@@ -9,7 +9,7 @@
 #include <system_error>
 
 #include "client/progress/letter.hpp"
-#include "fake/any_loop.hpp"
+#include "fake/failing_loop.hpp"
 #include "support/catch.hpp"
 
 namespace kafka {
@@ -17,35 +17,6 @@ namespace {
 
 using namespace std::chrono_literals;
 using Catch::Matchers::Contains;
-
-/// Its handler fails for values that end with "!".
-struct failing_loop : any_loop {
-  failing_loop() {
-    handler = [this](const record_view& record, const std::stop_token&) {
-      if (record.value().view().ends_with('!') && !is_mended) throw std::runtime_error("out of paper");
-    };
-  }
-  void wait_long() {
-    config.on_failure.attempts = 3;
-    config.on_failure.backoff = 120s;
-  }
-  void await_waiting(std::uint64_t count = 1) {
-    REQUIRE(until([&] { return counts().waiting == count; }));
-  }
-  void await_stored(std::int64_t offset, std::int32_t partition = 0) {
-    REQUIRE(until([&] { return stored(partition) == offset; }));
-  }
-  void delay_letters(std::chrono::milliseconds time) {
-    producer_config slow = producing();
-    slow.linger = time;
-    writer = producer(slow);
-    write_letters(1);
-  }
-  /// A failed batch is one more call.
-  [[nodiscard]] int batch_calls() const { return how == run_batches ? 1 : 0; }
-
-  std::atomic<bool> is_mended = false;
-};
 
 TEST_CASE_METHOD(failing_loop, "each loop retries a failed record, writes its letter, and keeps the order of its key") {
   with_each_loop();
@@ -59,9 +30,11 @@ TEST_CASE_METHOD(failing_loop, "each loop retries a failed record, writes its le
   CHECK(counts().waiting == 0);
   finish();
   CHECK(result == error());
-  CHECK(calls("a2!") == 3 + batch_calls());
-  const bool repeats = how == run_batches || how == processor;
-  CHECK(handled("a") == (repeats ? values{"a1", "a1", "a3"} : values{"a1", "a3"}));
+  CHECK(calls("a2!") == 3 + batch_calls(2));
+  const int repeats = batch_calls(2) + (how == processor ? 1 : 0);
+  values expected(static_cast<std::size_t>(1 + repeats), "a1");
+  expected.emplace_back("a3");
+  CHECK(handled("a") == expected);
   CHECK(values_in("dead") == values{"a2!"});
   if (how == processor) CHECK(values_in("copy") == values{"a1", "a3", "b1"});
   REQUIRE(std::ssize(reports) == 3 + batch_calls());
@@ -77,7 +50,7 @@ TEST_CASE_METHOD(failing_loop, "without dead letters, the last attempt ends each
   start();
   REQUIRE(until([&] { return has_ended.load(); }));
   CHECK_THAT(result.message(), Contains("out of paper"));
-  CHECK(calls("a2!") == 2 + batch_calls());
+  CHECK(calls("a2!") == 2 + batch_calls(2));
   CHECK(calls("a3") == 0);
   CHECK(stored() == 1);
 }
@@ -160,8 +133,7 @@ TEST_CASE_METHOD(failing_loop, "retries fetch nothing again, unless the waiting 
   await_stored(3, 1);
   CHECK(counts().retries == 8);
   CHECK(counts().dead_letters == 2);
-  const consumer_metrics all = blocking ? blocking->metrics() : asynchronous->metrics();
-  CHECK((all.total.records > 6) == is_scarce);
+  CHECK((metrics().total.records > 6) == is_scarce);
 }
 
 TEST_CASE_METHOD(failing_loop, "a letter that cannot be written ends each loop, and its record is not committed") {
@@ -523,12 +495,13 @@ TEST_CASE_METHOD(failing_loop, "a letter gets its outcome even if its producer i
 }
 
 TEST_CASE_METHOD(failing_loop, "dead letters without a producer, and negative numbers, are invalid settings") {
-  const int wrong = GENERATE(0, 1, 2, 3, 4);
+  const int wrong = GENERATE(0, 1, 2, 3, 4, 5);
   if (wrong == 0) config.on_failure.dead_letters = dead_letters_to("dead");
   if (wrong == 1) config.on_failure.attempts = -1;
   if (wrong == 2) config.on_failure.backoff = -1ms;
   if (wrong == 3) config.on_failure.backoff_max = -1ms;
   if (wrong == 4) config.stop_timeout = -1ms;
+  if (wrong == 5) config.on_failure.letter_allowance = -2;
   error failure;
   CHECK_FALSE(consumer::create(config, failure));
   CHECK(failure == client_errc::invalid_config);

@@ -58,7 +58,7 @@ TEST_CASE("every metric has a name that fits its kind and unit and its values ar
     CHECK(one.help.ends_with('.'));
     CHECK(one.labels.front().name == "client_id");
   });
-  CHECK(names.size() == 85);
+  CHECK(names.size() == 86);
 }
 
 TEST_CASE("the Prometheus text has base units and labels and whole numbers") {
@@ -104,6 +104,11 @@ TEST_CASE("the Prometheus text of both consumers has retries, waiting records an
                          Contains(prefix + "failed_records_waiting 2\n") &&
                          Contains(prefix + "dead_letters_total 1\n"));
   }
+}
+
+TEST_CASE("the Prometheus text of a share consumer counts the partitions whose records are held back") {
+  const share_metrics shared{.stalls = std::vector<stall>(2)};
+  CHECK_THAT(prometheus_text(shared), Contains("kafka_share_consumer_stalls 2\n"));
 }
 
 TEST_CASE("the Prometheus text has the current limits of flow control beside the configured ones") {

@@ -242,11 +242,13 @@ TEST_CASE("a loop writes to the dead-letter topic before it rejects, even if the
   const std::vector<fake_record> letters = jobs.cluster.records("failed", 0);
   REQUIRE(letters.size() == 1);
   REQUIRE(letters[0].value == "v");
+  const timestamp_ms written_at = jobs.cluster.records("t", 0).at(0).timestamp;
   REQUIRE(letters[0].headers ==
           decltype(fake_record::headers){{"own", "header"},
                                          {"__dlq.errors.topic", "t"},
                                          {"__dlq.errors.partition", "0"},
                                          {"__dlq.errors.offset", "0"},
+                                         {"__dlq.errors.timestamp", std::to_string(written_at)},
                                          {"__dlq.errors.group", "g"},
                                          {"__dlq.errors.delivery.count", std::to_string(attempts)},
                                          {"__dlq.errors.message", reason}});

@@ -95,19 +95,19 @@ struct policy_loop : job_queue {
     while (!has_ended) context.run_one();
     return failure;
   }
-  [[nodiscard]] failure_counts counts() const {
-    return (blocking ? blocking->metrics() : asynchronous->metrics()).failures;
-  }
+  [[nodiscard]] share_metrics metrics() const { return blocking ? blocking->metrics() : asynchronous->metrics(); }
+  [[nodiscard]] failure_counts counts() const { return metrics().failures; }
   [[nodiscard]] std::vector<fake_record> letters() const { return cluster.records("failed", 0); }
 
   void start() {
     if (blocking || asynchronous) return;
     consumer_config settings = config();
     settings.on_failure = policy;
+    if (log) settings.log = log;
     settings.stop_timeout = stop_timeout;
     settings.share_delivery_count_limit = configured_limit;
     const auto on_decided = [this](const decided_range& result) {
-      if (result.decision != decision::release) stop();
+      if (stops_at_decision && result.decision != decision::release) stop();
     };
     if (is_asynchronous) {
       asynchronous.emplace(context, settings, on_decided).subscribe({"t"});
@@ -122,6 +122,8 @@ struct policy_loop : job_queue {
   std::chrono::milliseconds work = 1h;
   int configured_limit = 0;
   bool stop_at_problem = false;
+  bool stops_at_decision = true;
+  log_handler log;
   std::vector<int> attempts;
   std::vector<steady_clock::time_point> times;
   std::vector<error> problems;

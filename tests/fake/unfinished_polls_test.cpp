@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Loops over the records of a poll that end early, or that outlive the next poll.
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <exception>
+#include <functional>
 #include <list>
 #include <numeric>
 #include <random>
@@ -92,6 +96,59 @@ TEST_CASE_METHOD(thirty_records, "close commits only the records that an iterati
   }
   CHECK_FALSE(reader.close());
   CHECK(stored() == expected);
+}
+
+TEST_CASE_METHOD(thirty_records, "close commits no poll that an exception has destroyed after its iteration") {
+  consumer reader = member(tens());
+  read(next(reader));
+  const auto collect_and_fail = [](records polled, const std::function<void()>& before_failure) {
+    CHECK_THROWS_AS(
+        [&] {
+          const records own = std::move(polled);
+          read(own);
+          before_failure();
+          throw std::domain_error("the insert has failed");
+        }(),
+        std::domain_error);
+  };
+  std::int64_t expected = 10;
+  SECTION("the last poll") {
+    collect_and_fail(next(reader), [] {});
+  }
+  SECTION("a poll that was kept open") {
+    records kept = next(reader);
+    read(next(reader));
+    collect_and_fail(std::move(kept), [] {});
+  }
+  SECTION("unless commit has vouched for it") {
+    collect_and_fail(next(reader), [&] { reader.commit(); });
+    expected = 20;
+  }
+  SECTION("or the application has polled again") {
+    collect_and_fail(next(reader), [] {});
+    CHECK(read(next(reader)) == from(20, 10));
+    expected = 30;
+  }
+  CHECK_FALSE(reader.close());
+  CHECK(stored() == expected);
+}
+
+TEST_CASE_METHOD(thirty_records, "async_close commits no poll that an exception has destroyed after its iteration") {
+  async::consumer reader(context, tens());
+  reader.subscribe({"t"});
+  const auto insert_polls = [&]() -> boost::asio::awaitable<void> {
+    for (;;) {
+      const records polled = co_await reader.async_poll(boost::asio::use_awaitable);
+      if (read(polled) == from(10, 10)) throw std::domain_error("the insert has failed");
+    }
+  };
+  std::exception_ptr thrown;
+  boost::asio::co_spawn(context, insert_polls, [&](std::exception_ptr result) { thrown = std::move(result); });
+  REQUIRE(run_until([&] { return thrown != nullptr; }));
+  call& closing = new_call();
+  reader.async_close(30s, closing.handler());
+  CHECK_FALSE(await(closing).code);
+  CHECK(stored() == 10);
 }
 
 TEST_CASE_METHOD(thirty_records, "the next poll returns the records that a loop has not reached") {

@@ -25,6 +25,7 @@ kafka_add_test(unit_client
     loops/parallel/claimed_records_test.cpp
     progress/failure_rules_test.cpp
     progress/key_schedule_test.cpp
+    progress/letter_allowance_test.cpp
     progress/revocation_rule_test.cpp
     progress/shutdown_rule_test.cpp
     loops/failed_record_test.cpp

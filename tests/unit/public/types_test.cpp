@@ -102,6 +102,24 @@ TEST_CASE("a uuid is read back from its spelling, and nothing else is read") {
   CHECK_FALSE(uuid::parse("JJezsMq 46BNZX1trgdqEg"));
 }
 
+TEST_CASE("a uuid prints with hyphens, and is read back from that form in either case") {
+  const uuid id = uuid::parse("JJezsMq_46BNZX1trgdqEg").value();
+  CHECK(id.hyphenated() == "2497b3b0-cabf-e3a0-4d65-7d6dae076a12");
+  CHECK(uuid().hyphenated() == "00000000-0000-0000-0000-000000000000");
+  CHECK(uuid::parse("2497b3b0-cabf-e3a0-4d65-7d6dae076a12") == id);
+  CHECK(uuid::parse("2497B3B0-CABF-E3A0-4D65-7D6DAE076A12") == id);
+  CHECK_FALSE(uuid::parse("2497b3b0cabfe3a04d657d6dae076a12"));
+  CHECK_FALSE(uuid::parse("{2497b3b0-cabf-e3a0-4d65-7d6dae076a12}"));
+  for (std::size_t index = 0; index < id.hyphenated().size(); ++index) {
+    CAPTURE(index);
+    std::string text = id.hyphenated();
+    text[index] = text[index] == '-' ? '0' : '-';
+    CHECK_FALSE(uuid::parse(text));
+    text[index] = 'g';
+    CHECK_FALSE(uuid::parse(text));
+  }
+}
+
 TEST_CASE("a partition of a topic prints as Kafka's tools print it, and works in hash tables") {
   const topic_partition value{"orders", 12};
   std::ostringstream out;

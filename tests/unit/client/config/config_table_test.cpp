@@ -89,9 +89,9 @@ TEST_CASE("every member of every configuration has exactly one row") {
   CHECK(config_rows<connection_config>().size() + 1 == member_count<connection_config>());
   CHECK(addresses(producer_config{}).size() + 1 == member_count<producer_config>());
   CHECK(config_rows<producer_config>().size() + 1 == member_count<producer_config>());
-  // `on_failure` has three rows, for its numbers.
-  CHECK(addresses(consumer_config{}).size() + 2 == member_count<consumer_config>() + 3);
-  CHECK(config_rows<consumer_config>().size() + 2 == member_count<consumer_config>() + 3);
+  // `on_failure` has four rows, for its numbers.
+  CHECK(addresses(consumer_config{}).size() + 2 == member_count<consumer_config>() + 4);
+  CHECK(config_rows<consumer_config>().size() + 2 == member_count<consumer_config>() + 4);
   CHECK(addresses(admin_config{}).size() + 1 == member_count<admin_config>());
   CHECK(config_rows<admin_config>().size() + 1 == member_count<admin_config>());
 }
@@ -193,6 +193,10 @@ TEST_CASE("properties set the numbers of the failure policy and stop_timeout") {
   CHECK(config.on_failure.backoff == 18ms);
   CHECK(config.on_failure.backoff_max == 22ms);
   CHECK(config.stop_timeout == 20ms);
+  CHECK(set_property(config, "handler.letter.allowance", "-2") == client_errc::invalid_config);
+  CHECK(config.on_failure.letter_allowance == 10);
+  REQUIRE_FALSE(set_property(config, "handler.letter.allowance", "-1"));
+  CHECK(config.on_failure.letter_allowance == -1);
 }
 
 TEST_CASE("acks=-1 is all, and is printed as all") {

@@ -12,9 +12,9 @@ TEST_CASE("a failed record waits for its backoff, and counts as waiting once") {
   const steady_time due = steady_time() + 1h;
   failed_record::gauge waiting{0};
   {
-    failed_record first = failed_record::for_retry({1, 1}, due, waiting);
+    failed_record first = failed_record::for_retry({1, 1}, due, {}, waiting);
     failed_record moved = std::move(first);
-    const failed_record other = failed_record::for_retry({1, 1}, due, waiting);
+    const failed_record other = failed_record::for_retry({1, 1}, due, {}, waiting);
     CHECK(waiting == 2);
     CHECK(moved.next_step(due - 1ms) == failed_record::step::wait);
     CHECK(moved.next_step(due) == failed_record::step::call_handler);

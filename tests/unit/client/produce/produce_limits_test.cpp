@@ -16,6 +16,7 @@ TEST_CASE("the default limits are 1 MiB or the batch size per record, and 4 MiB 
     REQUIRE(limits.batch == batch);
     REQUIRE(limits.record == std::max(mebibyte, batch));
     REQUIRE(limits.request == 4 * mebibyte);
+    REQUIRE(limits.letter > 99 * mebibyte);
   }
 }
 
@@ -24,6 +25,7 @@ TEST_CASE("an explicit maximum request size limits records, batches and requests
     const produce_limits limits = limits_of({.bootstrap_servers = "a:9092", .request_bytes_max = size});
     REQUIRE(limits.record == static_cast<std::size_t>(size));
     REQUIRE(limits.request == limits.record);
+    REQUIRE(limits.letter == limits.record);
     REQUIRE(limits.batch <= limits.record);
     REQUIRE(limits.batch >= limits.record / 2);
   }
@@ -37,6 +39,7 @@ TEST_CASE("requests to Azure Event Hubs stay below the size at which these close
     const produce_limits limits = limits_of({.bootstrap_servers = servers, .batch_bytes_max = 4 * mebibyte});
     REQUIRE(limits.record == 1'000'000);
     REQUIRE(limits.request == 1'000'000);
+    REQUIRE(limits.letter == 1'000'000);
     REQUIRE(limits.batch < 1'000'000);
     REQUIRE(limits_of({.bootstrap_servers = servers, .request_bytes_max = 2'000'000}).record == 2'000'000);
   }

@@ -3,6 +3,7 @@
 #include "client/progress/failure_rules.hpp"
 
 #include <memory>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <system_error>
@@ -99,6 +100,61 @@ TEST_CASE_METHOD(one_failed_record, "classify sees a failure, and its own except
   CHECK_THROWS_AS(std::rethrow_exception(verdict.thrown), std::logic_error);
 }
 
+TEST_CASE_METHOD(one_failed_record, "a letter needs the allowance unless its record is known to be bad") {
+  constexpr auto plain = client_errc::handler_failed;
+  constexpr auto malformed = client_errc::malformed_record;
+  constexpr auto incompatible = client_errc::incompatible_record;
+  const auto [cause, chosen, is_guess] = GENERATE_COPY(table<client_errc, std::optional<failure_action>, bool>({
+      {plain, std::nullopt, true},
+      {plain, failure_action::retry, true},
+      {plain, failure_action::dead_letter, false},
+      {client_errc::timed_out, failure_action::retry, true},
+      {client_errc::timed_out, failure_action::dead_letter, false},
+      {malformed, std::nullopt, false},
+      {malformed, failure_action::dead_letter, false},
+      {malformed, failure_action::retry, true},
+      {incompatible, std::nullopt, true},
+      {incompatible, failure_action::dead_letter, true},
+  }));
+  CAPTURE(error(cause).message(), chosen.has_value());
+  if (chosen) policy.classify = [action = *chosen](const handler_failure&) { return action; };
+  for (int letters = 0; letters < 10; ++letters) {
+    count.attempts = 2;
+    REQUIRE(judge(error(cause)).next == step::write_letter);
+  }
+  count.attempts = 2;
+  const failure_verdict verdict = judge(error(cause));
+  CHECK(verdict.next == (is_guess ? step::retry : step::write_letter));
+  CHECK((verdict.hold != nullptr) == is_guess);
+}
+
+TEST_CASE_METHOD(one_failed_record, "a record that is held back backs off, and gets its letter when one is left") {
+  for (int letters = 0; letters < 10; ++letters) REQUIRE(allowance.take(now));
+  for (const auto wait : {100ms, 200ms, 400ms, 800ms, 1600ms}) {
+    const failure_verdict verdict = judge(std::runtime_error("no"));
+    CHECK(verdict.next == step::retry);
+    CHECK(verdict.wait >= wait * 0.8);
+    CHECK(allowance.stalls(now).size() == (wait > 200ms ? 1 : 0));
+  }
+  now += policy.backoff_max;
+  CHECK(judge(std::runtime_error("no")).next == step::write_letter);
+  CHECK(count.attempts == 3);
+}
+
+TEST_CASE_METHOD(one_failed_record, "a record that is held back backs off even if its policy retries at once") {
+  for (int letters = 0; letters < 10; ++letters) REQUIRE(allowance.take(now));
+  policy.backoff = 0ms;
+  for (int attempt = 1; attempt < 3; ++attempt) CHECK(judge(std::runtime_error("no")).wait <= 1ms);
+  CHECK(judge(std::runtime_error("no")).wait >= 300ms);
+  CHECK(judge(std::runtime_error("no")).wait >= 600ms);
+}
+
+TEST_CASE_METHOD(one_failed_record, "without dead letters, the last attempt ends the loop whatever the allowance is") {
+  for (int letters = 0; letters < 10; ++letters) REQUIRE(allowance.take(now));
+  policy = {.attempts = 1, .classify = [](const handler_failure& failure) { return failure.usual; }};
+  CHECK(judge(std::runtime_error("no")).next == step::stop);
+}
+
 TEST_CASE_METHOD(one_failed_record, "a letter has the content of its record and the headers of the chosen tool") {
   using namespace std::string_literals;
   const record usual = letter(letter_headers::kafka);
@@ -110,6 +166,7 @@ TEST_CASE_METHOD(one_failed_record, "a letter has the content of its record and 
                                      {"__dlq.errors.topic", "orders"},
                                      {"__dlq.errors.partition", "2"},
                                      {"__dlq.errors.offset", "7"},
+                                     {"__dlq.errors.timestamp", "258"},
                                      {"__dlq.errors.group", "g"},
                                      {"__dlq.errors.delivery.count", "3"},
                                      {"__dlq.errors.message", "why"}});
@@ -128,11 +185,11 @@ TEST_CASE_METHOD(one_failed_record, "a letter has the content of its record and 
     return out;
   };
   CHECK(names(letter_headers::connect) ==
-        "own __connect.errors.topic __connect.errors.partition __connect.errors.offset "
+        "own __connect.errors.topic __connect.errors.partition __connect.errors.offset __connect.errors.timestamp "
         "__connect.errors.exception.class.name __connect.errors.exception.message ");
   CHECK(names(letter_headers::streams) ==
-        "own __streams.errors.topic __streams.errors.partition __streams.errors.offset __streams.errors.exception "
-        "__streams.errors.message ");
+        "own __streams.errors.topic __streams.errors.partition __streams.errors.offset __streams.errors.timestamp "
+        "__streams.errors.exception __streams.errors.message ");
 }
 
 TEST_CASE_METHOD(one_failed_record,
@@ -149,6 +206,16 @@ TEST_CASE_METHOD(one_failed_record,
                letter(letter_headers::kafka, reason), [&](const error& why) { failure = why; });
   CHECK(sizes == std::vector<std::size_t>{999, 0});
   CHECK(failure == client_errc::record_too_large);
+}
+
+TEST_CASE("a replayed letter that fails again gets new headers in place of those of its style") {
+  const one_failed_record replayed(std::vector<header>{{"__dlq.errors.offset", "1"},
+                                                       {"own", "x"},
+                                                       {"__dlq.errors.message", "earlier"},
+                                                       {"kafka_dlt-exception-stacktrace", "earlier"}});
+  auto expected = one_failed_record().letter(letter_headers::kafka).headers;
+  expected.emplace(expected.begin() + 1, "kafka_dlt-exception-stacktrace", "earlier");
+  CHECK(replayed.letter(letter_headers::kafka).headers == expected);
 }
 
 TEST_CASE("a letter that fails in its own topic does not become a letter again") {
