@@ -18,6 +18,7 @@ add_executable(random_programs
   frame/client_watch.cpp
   frame/faults.cpp
   frame/injection.cpp
+  frame/letter_bound.cpp
   frame/program.cpp
   frame/program_cluster.cpp
   frame/seed.cpp
@@ -105,5 +106,7 @@ kafka_test_random_checker(failing skipped-record repeated-record commit-beyond)
 kafka_test_random_bug(failing condemned condemned false-letter)
 kafka_test_random_bug(failing reordered overtaken key-order)
 kafka_test_random_bug(failing leaked leaked failed-output)
+kafka_test_random_bug(failing flooded flooded letter-flood)
 kafka_test_random_checker(share lost-job repeated-job false-decision)
+kafka_test_random_bug(share flooded flooded letter-flood)
 kafka_test_random_checker(operations skipped-record repeated-record commit-beyond)

@@ -257,7 +257,8 @@ bool parse(const std::vector<std::string_view>& arguments, options& into) {
     } else if (arguments[at] == "--inject" && at + 2 < arguments.size()) {
       const std::map<std::string_view, bug> bugs{{"lost", bug::lost},           {"repeated", bug::repeated},
                                                  {"premature", bug::premature}, {"condemned", bug::condemned},
-                                                 {"overtaken", bug::overtaken}, {"leaked", bug::leaked}};
+                                                 {"overtaken", bug::overtaken}, {"leaked", bug::leaked},
+                                                 {"flooded", bug::flooded}};
       if (!bugs.contains(arguments[++at])) return false;
       plan_bug(bugs.at(arguments[at]));
       into.expected = arguments[++at];

@@ -56,9 +56,10 @@ void attempt_book::append(std::int32_t partition, int count) {
   }
 }
 
-void attempt_book::begin_outage(millis end) {
-  note({"all handlers fail until ", end});
+void attempt_book::begin_outage(outage kind, millis end) {
+  note({"all handlers fail until ", end, kind == outage::recognized ? "" : ", with ordinary exceptions"});
   const std::lock_guard lock(mutex_);
+  outage_kind_ = kind;
   outage_end_ = end;
 }
 
@@ -77,10 +78,15 @@ void attempt_book::inject_at_start() {
 
 // --- handlers
 
+bool attempt_book::deserves_letter(const entry& one) const {
+  if (one.what == fate::malformed && one.failures > 0) return true;
+  return one.attempts_used >= plan_.attempts;
+}
+
 bool attempt_book::is_settled(const entry& one) const {
   // A processor goes on before its letter has arrived. judge_end looks at what its transactions have committed.
-  const bool may_be_on_its_way =
-      plan_.has_processors && one.failures > 0 && (one.is_hopeless() || one.what == fate::framed);
+  const bool is_framed = one.what == fate::framed && one.failures > 0;
+  const bool may_be_on_its_way = plan_.has_processors && (deserves_letter(one) || is_framed);
   return one.is_finished || one.has_letter || may_be_on_its_way;
 }
 
@@ -133,7 +139,7 @@ void attempt_book::succeed(int attempt) {
   attempts_.at(static_cast<std::size_t>(attempt)).second = true;
 }
 
-void attempt_book::maybe_fail(int number) {
+void attempt_book::maybe_fail(int member, int number) {
   const std::lock_guard lock(mutex_);
   entry& one = at(number);
   const bool is_outage = now() < outage_end_;
@@ -142,15 +148,19 @@ void attempt_book::maybe_fail(int number) {
     ++one.failures;
   }
   note({"record ", number, " fails", is_outage ? " in the outage" : ""});
-  if (is_outage || one.what == fate::unlucky) {
+  const bool is_recognized = is_outage ? outage_kind_ == outage::recognized : one.what == fate::unlucky;
+  if (is_recognized) {
     if (plan_.classifies && chance(50)) throw database_outage();
     throw error(one_of({broker_errc::not_enough_replicas, broker_errc::request_timed_out}));
   }
-  if (one.what == fate::malformed || one.what == fate::framed) throw error(client_errc::malformed_record, "as planned");
-  throw std::runtime_error("as planned");
+  const bool is_malformed = one.what == fate::malformed || one.what == fate::framed;
+  if (is_malformed && !is_outage) throw error(client_errc::malformed_record, "as planned");
+  ++one.attempts_used;
+  throw bound_.failure_of(member);
 }
 
 void attempt_book::finish(int member, std::span<const int> numbers, bool may_repeat) {
+  bound_.on_processed(member, numbers.size());
   std::unique_lock lock(mutex_);
   for (const int number : numbers) {
     entry& one = at(number);
@@ -183,8 +193,22 @@ void attempt_book::judge_commit(std::int32_t partition, std::int64_t offset) {
 }
 
 void attempt_book::judge_offsets() {
-  for (const topic_partition& one : partitions_)
-    judge_commit(one.partition, cluster_.committed_offset(failing_plan::group, one.topic, one.partition).value_or(0));
+  for (const topic_partition& one : partitions_) judge_commit(one.partition, committed(one.partition));
+}
+
+std::int64_t attempt_book::committed(std::int32_t partition) const {
+  return cluster_.committed_offset(failing_plan::group, failing_plan::input, partition).value_or(0);
+}
+
+std::map<std::int32_t, std::int64_t> attempt_book::due_offsets() {
+  std::map<std::int32_t, std::int64_t> out;
+  for (const topic_partition& one : partitions_) out[one.partition] = committed(one.partition);
+  note_letters();
+  const std::lock_guard lock(mutex_);
+  for (const entry& one : entries_) {
+    if (one.has_letter && one.offset == out[one.partition]) ++out[one.partition];
+  }
+  return out;
 }
 
 bool attempt_book::is_all_committed() const {
@@ -204,7 +228,7 @@ std::map<int, int> attempt_book::judge_letters() {
     const int number = number_in(*letter.value);
     const entry& one = at(number);
     ++out[number];
-    if (!one.is_hopeless() || one.failures < (one.what == fate::poison ? plan_.attempts : 1))
+    if (!deserves_letter(one))
       broken("false-letter", {"record ", number, " has a letter after ", one.failures, " failures"});
     const auto has = [&](const char* name, const std::string& value) {
       return std::ranges::any_of(letter.headers,
@@ -212,7 +236,9 @@ std::map<int, int> attempt_book::judge_letters() {
     };
     if (letter.key != one.key || !has("trace", one.key) || !has("__dlq.errors.offset", std::to_string(one.offset)))
       broken("changed-letter", {"the letter of record ", number, " lacks its key, its header or its offset"});
+    bound_.on_letter(letter.headers.back().second.value_or(""), letter.timestamp);
   }
+  bound_.judge();
   return out;
 }
 
@@ -243,6 +269,8 @@ void attempt_book::judge_end() {
     const int handled = plan_.has_processors ? copies[number] : one.is_finished && !injects(bug::lost);
     if (handled + letters[number] == 0) broken("skipped-record", {"record ", number, " is neither done nor a letter"});
     if (handled > 1) broken("repeated-record", {"record ", number, " has ", handled, " copies"});
+    if (plan_.has_processors && handled > 0 && letters[number] > 0)
+      broken("repeated-record", {"record ", number, " has a copy and a letter"});
     if (letters[number] > 1 && (plan_.has_processors || is_undisturbed))
       broken("repeated-letter", {"record ", number, " has ", letters[number], " letters"});
   }

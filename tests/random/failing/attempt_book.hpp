@@ -15,6 +15,7 @@
 #include <kafka/config.hpp>
 #include <kafka/record.hpp>
 
+#include "random/frame/letter_bound.hpp"
 #include "random/frame/program_cluster.hpp"
 
 namespace kafka::test {
@@ -41,7 +42,8 @@ struct failing_plan {
   bool has_letters = has_policy && chance(90);
   int attempts = between(has_letters ? 1 : 2, 4);
   millis backoff = one_of({1ms, 100ms, 100ms, 1500ms});
-  millis backoff_max = one_of({200ms, 2000ms});
+  millis backoff_max = one_of({200ms, 2000ms, 2000ms, 10'000ms});
+  int letter_allowance = has_default_settings ? failure_policy().letter_allowance : one_of({1, 3, 10});
   bool classifies = has_policy && chance(40);
   bool rejects_letters = has_letters && chance(25);
   /// How long the handler takes for the busiest key, and for the others.
@@ -68,24 +70,30 @@ class attempt_book {
   [[nodiscard]] const std::vector<topic_partition>& partitions() const { return partitions_; }
   /// Adds records with skewed keys. Some of them make their handler fail.
   void append(std::int32_t partition, int count);
+  /// Whether the policy can tell from a handler's exception that its record is not at fault.
+  enum class outage : std::uint8_t { recognized, unrecognized };
   /// Until then, all handlers fail because of an outage.
-  void begin_outage(millis end);
+  void begin_outage(outage kind, millis end);
   /// Commits the bugs that concern the first records. The group must not have members yet.
   void inject_at_start();
   /// Compares the group's offsets with the finished records. Only this sees the commits of transactions.
   void judge_offsets();
   [[nodiscard]] bool is_all_committed() const;
+  /// By partition: the offset that follows the group's offset and the letters directly after it.
+  [[nodiscard]] std::map<std::int32_t, std::int64_t> due_offsets();
+  [[nodiscard]] std::int64_t committed(std::int32_t partition) const;
   /// When the group has committed the ends of all partitions, and has no members.
   void judge_end();
 
   // --- for members
 
+  [[nodiscard]] letter_bound& bound() { return bound_; }
   /// A handler is called with these records. Those that `order` puts before them must be finished.
   void begin(int member, std::span<const int> numbers, processing_order order);
   /// The serial of a new attempt. Its output may become visible only after succeed().
   [[nodiscard]] int new_attempt(int number);
   /// Throws what this record's handler throws now, if anything.
-  void maybe_fail(int number);
+  void maybe_fail(int member, int number);
   void succeed(int attempt);
   /// The handler returns with its work done. `may_repeat`: the loop cannot know that.
   void finish(int member, std::span<const int> numbers, bool may_repeat);
@@ -110,6 +118,8 @@ class attempt_book {
     fate what;
     int failures_planned = 0;
     int failures = 0;
+    /// The failures that use up an attempt, also those in an unrecognized outage.
+    int attempts_used = 0;
     bool is_finished = false;
     /// The member that has finished it last, or 0 if it may be repeated.
     int finished_by = 0;
@@ -128,6 +138,7 @@ class attempt_book {
   [[nodiscard]] std::map<int, int> judge_copies();
   /// These require the lock.
   [[nodiscard]] entry& at(int number) { return entries_.at(static_cast<std::size_t>(number)); }
+  [[nodiscard]] bool deserves_letter(const entry& one) const;
   [[nodiscard]] bool is_settled(const entry& one) const;
   /// The first of these records that is neither finished nor a letter, after removing those before it. -1: none.
   [[nodiscard]] int first_open(std::set<int>& numbers);
@@ -149,7 +160,9 @@ class attempt_book {
   /// By serial: the record's number, and whether the attempt has succeeded.
   std::vector<std::pair<int, bool>> attempts_;
   std::set<int> excused_members_;
+  outage outage_kind_ = outage::recognized;
   millis outage_end_ = 0ms;
+  letter_bound bound_;
   bool allows_repeated_letters_ = false;
   fake_cluster::control_id control_;
 };

@@ -126,7 +126,7 @@ class failing_async_consumer final : public failing_member {
       co_await timer.async_wait(asio::redirect_error(asio::use_awaitable, cancelled));
     }
     if (is_over()) co_return give_up(numbers[0]);
-    setup_.book.maybe_fail(numbers[0]);
+    setup_.book.maybe_fail(setup_.number, numbers[0]);
     finish(numbers);
   }
 

@@ -33,6 +33,7 @@ failing_member::failing_member(const failing_setup& setup)
   const auto listener = [this](const char* callback) {
     return [=, this](const std::vector<topic_partition>& partitions) {
       for (const topic_partition& one : partitions) note({callback, " of ", name_, ": ", one.partition});
+      if (!partitions.empty()) has_had_partitions_ = true;
       maybe_stop(callback, 10, false);
     };
   };
@@ -45,6 +46,7 @@ void failing_member::set_policy() {
   if (!plan.has_policy) return;
   failure_policy& policy = config_.on_failure;
   policy = {.attempts = plan.attempts, .backoff = plan.backoff, .backoff_max = plan.backoff_max};
+  policy.letter_allowance = setup_.floods ? -1 : plan.letter_allowance;
   if (plan.classifies) {
     policy.classify = [](const handler_failure& failure) {
       return failure.is<database_outage>() ? failure_action::wait : failure.usual;
@@ -66,11 +68,17 @@ void failing_member::set_policy() {
 void failing_member::live() {
   note({name_, " starts in slot ", slot(), takes_token_ ? " with" : " without", " a token; stop_timeout ",
         config_.stop_timeout.value_or(never)});
+  failure_policy promised = config_.on_failure;
+  promised.letter_allowance = setup_.plan.letter_allowance;
+  setup_.book.bound().add_consumer(setup_.number, promised, concurrency_);
   for (error failure = run(); failure; failure = run()) {
     note({"the loop of ", name_, " ends: ", failure});
     const bool is_letter = failure.message().find("writing a dead letter") != std::string::npos;
-    const bool is_disturbed = setup_.cluster.expects_faults() && (is_letter || setup_.plan.has_processors);
-    if (setup_.is_reliable || !(is_disturbed || (is_letter && setup_.plan.rejects_letters)))
+    // A letter that meets an outage is written again.
+    const bool is_missing = failure.underlying_code() == broker_errc::unknown_topic_or_partition;
+    const bool is_final = is_letter && (!failure.retriable() || is_missing);
+    const bool is_disturbed = setup_.cluster.expects_faults() && (is_final || setup_.plan.has_processors);
+    if (setup_.is_reliable || !(is_disturbed || (is_final && setup_.plan.rejects_letters)))
       broken("loop-ends", {name_, ": ", failure});
     if (const std::lock_guard lock(mutex_); stopped_at_ || chance(40)) break;
     pass(500ms);
@@ -141,7 +149,7 @@ bool failing_member::work_on(const record_view& record, const std::stop_token& s
   const int number = number_in(record.value());
   for (millis left = time_for(record); left > 0ms && !must_give_up(stop); left -= step_of(left)) pass(step_of(left));
   if (must_give_up(stop)) return give_up(number), false;
-  setup_.book.maybe_fail(number);
+  setup_.book.maybe_fail(setup_.number, number);
   return true;
 }
 

@@ -29,6 +29,8 @@ struct failing_setup {
   int slot;
   /// A reliable member neither stalls, nor stops by itself, nor crashes.
   bool is_reliable;
+  /// The injected bug: it ignores the plan's letter_allowance.
+  bool floods = false;
 };
 
 /// What all loops have in common, and the judge of their stops. Thread-safe.
@@ -40,6 +42,7 @@ class failing_member {
   void live();
   void stop(const char* caller);
   [[nodiscard]] bool has_ended() const { return has_ended_; }
+  [[nodiscard]] bool has_had_partitions() const { return has_had_partitions_; }
   [[nodiscard]] int slot() const { return setup_.slot; }
 
  protected:
@@ -83,6 +86,7 @@ class failing_member {
   const bool stops_itself_ = !setup_.is_reliable && chance(30);
   std::atomic<int> stalls_ = setup_.is_reliable ? 0 : one_of({0, 1, 3});
   std::atomic<bool> has_ended_ = false;
+  std::atomic<bool> has_had_partitions_ = false;
   std::optional<producer> letter_writer_;
   std::mutex mutex_;
   /// When the first stop had returned, and how many handlers were possibly being called then.

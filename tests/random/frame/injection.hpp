@@ -17,6 +17,7 @@ enum class bug : std::uint8_t {
   condemned,  ///< A good record becomes a dead letter.
   overtaken,  ///< A record is begun before an earlier one with its key.
   leaked,     ///< The output of an attempt that has not succeeded is committed.
+  flooded,    ///< A member has no limit for dead letters during an outage, which affects many records.
 };
 
 /// Appears in the calls of a seed that has found an opportunity for its bug.

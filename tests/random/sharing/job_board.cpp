@@ -34,6 +34,12 @@ void job_board::create_letter_topic() {
   if (!has_letter_topic_) has_letter_topic_ = !create_partitions(cluster_, letter_topic, 1).empty();
 }
 
+void job_board::begin_outage(millis end) {
+  const std::lock_guard lock(mutex_);
+  note({"all jobs fail until ", end});
+  outage_end_ = end;
+}
+
 void job_board::starts(int member, int threads) {
   const std::lock_guard lock(mutex_);
   workers_[member] = {.threads = threads, .free_since = now()};
@@ -75,7 +81,7 @@ job_result job_board::end(int member, const acquired_record& record, bool is_can
   const std::lock_guard lock(mutex_);
   job& one = jobs_.at(static_cast<std::size_t>(number_in(record.value())));
   worker& by = workers_[member];
-  if (is_cancelled) one.plan.failures = std::max(one.plan.failures, one.calls + 1);
+  if (is_cancelled || now() < outage_end_) one.plan.failures = std::max(one.plan.failures, one.calls + 1);
   const bool fails = one.calls++ < one.plan.failures;
   if (by.busy-- == by.threads) by.free_since = now();
   one.is_in_work = false;
@@ -170,7 +176,9 @@ void job_board::judge_end() {
     if (!headers.at("__dlq.errors.message")->starts_with("the consumer left") ||
         number_in(*headers.at("__dlq.errors.delivery.count")) < lowest_limit())
       accused.insert(number_in(*letter.value));
+    bound_.on_letter(*headers.at("__dlq.errors.message"), letter.timestamp);
   }
+  bound_.judge();
   const std::lock_guard lock(mutex_);
   for (int number = 0; const job& one : jobs_) {
     if (accused.contains(number) && one.plan.failures == 0 && !one.plan.is_rejected)

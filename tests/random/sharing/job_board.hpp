@@ -11,6 +11,7 @@
 #include <kafka/acquired_records.hpp>
 #include <kafka/fake_cluster.hpp>
 
+#include "random/frame/letter_bound.hpp"
 #include "random/frame/program.hpp"
 
 namespace kafka::test {
@@ -31,6 +32,8 @@ struct board_rules {
   millis retry_delay{};
   /// Members may not read the group's limit, and none is configured with it.
   bool hides_limit = false;
+  int letter_allowance = failure_policy().letter_allowance;
+  millis backoff_max = failure_policy().backoff_max;
 };
 
 /// Thread-safe. Members have numbers.
@@ -47,6 +50,10 @@ class job_board {
   void set_calm(bool is_calm) { is_calm_ = is_calm; }
   void add(std::int32_t partition, const std::vector<job_plan>& plans);
   void create_letter_topic();
+  /// Until then, all jobs fail because the handlers' service is away.
+  void begin_outage(millis end);
+  /// Its consumers are the workers' members.
+  [[nodiscard]] letter_bound& bound() { return bound_; }
 
   /// `threads`: 0 for a member that polls.
   void starts(int member, int threads);
@@ -109,6 +116,8 @@ class job_board {
   std::map<int, worker> workers_;
   bool has_letter_topic_ = false;
   std::optional<millis> last_failed_fetch_;
+  millis outage_end_{};
+  letter_bound bound_;
 };
 
 }  // namespace kafka::test

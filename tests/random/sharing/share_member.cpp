@@ -17,6 +17,7 @@ namespace {
 
 /// After this time, a fetch that was under way has its response.
 constexpr millis fetch_time_max = 1500ms;
+constexpr int threads_max = 4;
 /// What on_error throws. No client reports it.
 constexpr broker_errc thrown_by_on_error = broker_errc::policy_violation;
 
@@ -35,13 +36,14 @@ void expect_no_wait_on_io_thread(share_consumer& client) {
 }  // namespace
 
 share_member::share_member(int number, const program_cluster& cluster, job_board& board, const board_rules& rules,
-                           bool is_calm, bool is_steady)
+                           bool is_calm, bool is_steady, bool floods)
     : number_(number),
       cluster_(cluster),
       board_(board),
       rules_(rules),
       is_calm_(is_calm),
       is_steady_(is_steady),
+      floods_(floods),
       meddlings_left_(planned_bug() == bug::none ? one_of({0, 5, 20}) : 0) {
   config_ = {.bootstrap_servers = cluster.bootstrap_servers(), .client_id = joined({"member ", number})};
   config_.connection = cluster.any_connection();
@@ -73,12 +75,7 @@ void share_member::live(const std::stop_token& stop) {
     if (meddles(3)) meddle_in_hook(true);
   };
   std::optional<producer> writer;
-  if (rules_.has_dead_letters) {
-    config_.on_failure = {.attempts = one_of({0, rules_.attempts_max, rules_.attempts_max + 2}),
-                          .backoff = rules_.retry_delay,
-                          .dead_letters = dead_letters_to(writer.emplace(letter_writer()), job_board::letter_topic)};
-    if (chance(30)) config_.stop_timeout = one_of({200ms, 2000ms});
-  }
+  if (rules_.has_dead_letters) set_policy(writer.emplace(letter_writer()));
   const bool is_asynchronous = chance(40);
   note({config_.client_id, " starts with poll_records_max ", config_.poll_records_max,
         config_.exact_records ? ", exact" : "", is_asynchronous ? ", asynchronous" : ""});
@@ -99,11 +96,24 @@ void share_member::live(const std::stop_token& stop) {
   client_.reset();
 }
 
+void share_member::set_policy(producer& writer) {
+  config_.on_failure = {.attempts = one_of({0, 1, rules_.attempts_max, rules_.attempts_max + 2}),
+                        .backoff = rules_.retry_delay,
+                        .backoff_max = rules_.backoff_max,
+                        .dead_letters = dead_letters_to(writer, job_board::letter_topic),
+                        .letter_allowance = rules_.letter_allowance};
+  if (chance(30)) config_.stop_timeout = one_of({200ms, 2000ms});
+  board_.bound().add_consumer(number_, config_.on_failure, threads_max);
+  if (!floods_) return;
+  config_.on_failure.attempts = 1;
+  config_.on_failure.letter_allowance = -1;
+}
+
 acquired_records share_member::pass_phases(const std::stop_token& stop) {
   const int count = is_steady_ ? 1 : one_of({1, 2, 5});
   for (int at = 1; at <= count && !stop.stop_requested() && !is_closed_; ++at) {
-    phase current{.worker = 10 * number_ + at, .threads = 4, .is_last = at == count};
-    if (!is_steady_) current.threads = !rules_.has_dead_letters && chance(40) ? 0 : one_of({1, 2, 4});
+    phase current{.worker = 10 * number_ + at, .threads = threads_max, .is_last = at == count};
+    if (!is_steady_) current.threads = !rules_.has_dead_letters && chance(40) ? 0 : one_of({1, 2, threads_max});
     note({"member ", number_, " becomes worker ", current.worker, " with ", current.threads, " threads (0: it polls)"});
     board_.starts(current.worker, current.threads);
     const std::stop_callback on_stop(stop, [&] { end(current); });
@@ -116,8 +126,14 @@ acquired_records share_member::pass_phases(const std::stop_token& stop) {
   return {};
 }
 
-void share_member::end(phase& current) {
+void share_member::note_end(phase& current) {
+  current.may_end = true;
+  board_.bound().on_loop_ending(number_);
   board_.stops(current.worker);
+}
+
+void share_member::end(phase& current) {
+  note_end(current);
   current.stop.request_stop();
 }
 
@@ -185,11 +201,10 @@ loop_plan share_member::plan_loop(phase& current) {
   plan.begin = [this, &current](const acquired_record& record) { return begin_job(current, record); };
   plan.end = [this, &current](const acquired_record& record) {
     const job_result result = end_job(current, record);
-    if (result == job_result::failed && rules_.has_dead_letters && chance(20))
-      throw error(client_errc::connection_lost, "an outage, which uses up no attempt");
-    if (result == job_result::failed && chance(70)) throw std::runtime_error("the job fails");
-    if (result == job_result::failed) record.release();
+    if (result == job_result::failed) fail_job(current, record);
     if (result == job_result::rejected) record.reject();
+    // A record that has lost its lock takes no decision, so the loop sees only that its handler has returned.
+    if (result == job_result::done || !is_calm_) board_.bound().on_processed(number_, 1);
   };
   plan.cancelled = [this, &current](const acquired_record& record) {
     if (dropped_job_ != number_in(record.value())) (void)board_.end(current.worker, record, true);
@@ -198,7 +213,7 @@ loop_plan share_member::plan_loop(phase& current) {
     report(problem);
     if (!meddles(40)) return;
     if (is_steady_ || chance(50)) return meddle_in_loop(current);
-    board_.stops(current.worker);
+    note_end(current);
     throw error(thrown_by_on_error);
   };
   return plan;
@@ -233,6 +248,15 @@ job_result share_member::end_job(const phase& current, const acquired_record& re
   return board_.end(current.worker, record);
 }
 
+void share_member::fail_job(const phase& current, const acquired_record& record) {
+  if (rules_.has_dead_letters && chance(20))
+    throw error(client_errc::connection_lost, "an outage, which uses up no attempt");
+  if (chance(30)) return (void)record.release();
+  const std::runtime_error failure = board_.bound().failure_of(number_);
+  if (current.may_end) board_.bound().on_loop_ending(number_);
+  throw failure;
+}
+
 // --- what callbacks do besides their job
 
 bool share_member::meddles(int percent) {
@@ -248,6 +272,7 @@ void share_member::meddle_in_loop(phase& current) {
   if (choice < 9 || is_calm_ || is_steady_)
     return void(timed({"member ", number_, " flushes in a callback"}, 300ms, [&] { client_->flush(300ms); }));
   is_closed_ = true;
+  note_end(current);
   close({});
 }
 

@@ -16,9 +16,9 @@ namespace kafka::test {
 /// Runs on a thread of its own from its construction on.
 class share_member {
  public:
-  /// A member that `is_steady` runs one loop until it is stopped.
+  /// A member that `is_steady` runs one loop until it is stopped. One that `floods` has the injected bug of that name.
   share_member(int number, const program_cluster& cluster, job_board& board, const board_rules& rules, bool is_calm,
-               bool is_steady);
+               bool is_steady, bool floods = false);
 
   void stop() { thread_.request_stop(); }
   [[nodiscard]] bool has_ended() const { return has_ended_; }
@@ -32,6 +32,7 @@ class share_member {
     bool is_last = false;
     std::stop_source stop = {};
     std::atomic<bool> has_nested_polls = false;
+    std::atomic<bool> may_end = false;
   };
 
   void live(const std::stop_token& stop);
@@ -41,12 +42,17 @@ class share_member {
   void run_during(phase& current);
   [[nodiscard]] loop_plan plan_loop(phase& current);
   [[nodiscard]] producer_config letter_writer() const;
+  void set_policy(producer& writer);
+  /// Tells the judges that the phase's loop may end from now on.
+  void note_end(phase& current);
   void end(phase& current);
   void close(const acquired_records& held);
 
   /// These two pass a loop's job to the board, with the injected bug if there is one.
   [[nodiscard]] millis begin_job(phase& current, const acquired_record& record);
   [[nodiscard]] job_result end_job(const phase& current, const acquired_record& record);
+  /// Ends a loop's handler by throwing, or by releasing the record.
+  void fail_job(const phase& current, const acquired_record& record);
   void decide(int worker, const acquired_records& found);
 
   [[nodiscard]] bool meddles(int percent);
@@ -65,6 +71,7 @@ class share_member {
   const board_rules& rules_;
   bool is_calm_;
   bool is_steady_;
+  bool floods_;
   consumer_config config_;
   std::unique_ptr<member_client> client_;
   std::atomic<int> meddlings_left_;

@@ -18,13 +18,15 @@ class share_program {
  public:
   void run() {
     note({rules_.attempts_max, " attempts, retries after ", rules_.retry_delay,
-          rules_.has_dead_letters ? ", dead letters" : "", rules_.hides_limit ? ", a hidden limit" : ""});
+          rules_.has_dead_letters ? ", dead letters" : "", rules_.hides_limit ? ", a hidden limit" : "",
+          ", an allowance of ", rules_.letter_allowance});
     configure_group("share.auto.offset.reset", "earliest");
     if (rules_.hides_limit) {
       cluster_.control(api_key::describe_configs,
                        [](fake_request& request) { return request.fail(broker_errc::group_authorization_failed); });
     }
     if (!rules_.has_dead_letters || chance(40)) board_.create_letter_topic();
+    if (rules_.has_dead_letters && injects(bug::flooded)) flood();
     faults trouble(cluster_,
                    {{api_key::share_fetch, api_key::share_acknowledge, api_key::share_group_heartbeat, api_key::produce,
                      api_key::describe_configs},
@@ -37,6 +39,7 @@ class share_program {
     const int stop_percent = one_of({0, 10, 30});
     for (int steps = between(4, 14); steps > 0; --steps) {
       if (chance(50)) add_jobs();
+      if (rules_.has_dead_letters && chance(10)) meet_outage(up_to(20s), between(0, 20));
       if (members_.size() < 4 && std::ranges::count(members_, false, &share_member::has_ended) < members_max)
         add_member(false);
       pass(up_to(3s));
@@ -55,7 +58,12 @@ class share_program {
   static board_rules any_rules() {
     board_rules drawn{one_of({2, 3, 5}), chance(60), one_of({0ms, 200ms, 1000ms})};
     drawn.hides_limit = chance(30);
-    if (has_default_settings) drawn.retry_delay = consumer_config().share_retry_backoff;
+    if (has_default_settings) {
+      drawn.retry_delay = consumer_config().share_retry_backoff;
+    } else if (chance(60)) {
+      drawn.letter_allowance = one_of({1, 3});
+      drawn.backoff_max = 2s;
+    }
     return drawn;
   }
 
@@ -88,8 +96,22 @@ class share_program {
     board_.add(any_in(partitions_).partition, plans);
   }
 
-  void add_member(bool is_steady) {
-    members_.emplace_back(static_cast<int>(members_.size()) + 1, cluster_, board_, rules_, is_calm_, is_steady);
+  /// These many quick jobs arrive at its beginning.
+  void meet_outage(millis time, int jobs) {
+    board_.begin_outage(now() + time);
+    if (jobs > 0) board_.add(any_in(partitions_).partition, std::vector<job_plan>(static_cast<std::size_t>(jobs)));
+  }
+
+  /// The injected bug.
+  void flood() {
+    board_.create_letter_topic();
+    meet_outage(15s, 60);
+    add_member(true, /*floods=*/true);
+    pass(15s);
+  }
+
+  void add_member(bool is_steady, bool floods = false) {
+    members_.emplace_back(static_cast<int>(members_.size()) + 1, cluster_, board_, rules_, is_calm_, is_steady, floods);
   }
 
   void finish() {
