@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // loop_cases BROKERS TOPIC CASE LOOP HANDLERS: measures one situation of a consumer's loop, and prints one number.
-// bench/concurrency fills the topics, and names the cases and their units. LOOP is run, run_parallel or async_run, and
-// for `backlog` one of the sequential loops. With the headers of a release that has no failure policy, only the cases
-// `quiet` and `cpu` exist.
+// bench/concurrency fills the topics, and names the cases and their units. LOOP is run, run_batches, run_parallel or
+// async_run, and for `backlog` one of the sequential loops. With the headers of a release that has no failure policy,
+// only the cases `quiet` and `cpu` exist.
 #include <algorithm>
 #include <atomic>
 #include <boost/asio/detached.hpp>
@@ -64,7 +64,10 @@ struct scene {
       handle(record);
     };
     const auto ignore = [](const kafka::error&) {};
-    loop == "run" ? consumer.run(each, stop, ignore) : consumer.run_parallel(handlers, each, stop, ignore);
+    const auto all = [&](const kafka::records& batch) { std::ranges::for_each(batch, each); };
+    if (loop == "run") return consumer.run(each, stop, ignore);
+    if (loop == "run_batches") return consumer.run_batches(all, stop, ignore);
+    consumer.run_parallel(handlers, each, stop, ignore);
   }
 
   template <class Handle>
@@ -222,6 +225,31 @@ double backlog(scene on) {
   return 1e9 * static_cast<double>(std::clock() - begun) / CLOCKS_PER_SEC / count;
 }
 
+/// The calls of run_batches for each 500 of 100,000 records, if one of them is bad and becomes a letter after three
+/// attempts.
+double halving(scene on) {
+  constexpr std::size_t count = 100'000;
+  constexpr std::int64_t period = 500;
+  kafka::producer writer({.bootstrap_servers = on.config.bootstrap_servers});
+  on.config.on_failure = {.attempts = 3, .backoff = 1ms, .dead_letters = kafka::dead_letters_to(writer, "letters")};
+  kafka::consumer consumer(on.config);
+  consumer.subscribe(on.topics);
+  std::size_t calls = 0;
+  std::size_t inserted = 0;
+  const auto insert = [&](const kafka::records& batch) {
+    ++calls;
+    for (const kafka::record_view& record : batch) {
+      // The position changes from one period to the next.
+      const std::int64_t bad = (record.offset() / period * 173 + record.partition()) % period;
+      if (record.offset() % period == bad) throw std::runtime_error("a row is invalid");
+    }
+    inserted += batch.size();
+    if (inserted >= count) consumer.stop();
+  };
+  consumer.run_batches(insert, {}, [](const kafka::error&) {});
+  return static_cast<double>(calls * period) / static_cast<double>(inserted);
+}
+
 #endif
 
 double measure(scene on, const std::string& name) {
@@ -231,6 +259,7 @@ double measure(scene on, const std::string& name) {
   if (name == "join" || name == "join-retries") return join(on, name != "join");
   if (name == "backlog") return backlog(on);
   if (name == "flaky") return flaky(on);
+  if (name == "halving") return halving(on);
   if (name.starts_with("waiting-")) return waiting(on, std::stoul(name.substr(name.find('-') + 1)));
   on.config.on_failure.attempts = 5;
   if (name == "cpu-policy") return cpu(on);
