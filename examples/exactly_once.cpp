@@ -23,7 +23,7 @@ int main(int argc, char** argv) try {
   const auto invoice = [&](const kafka::record_view& order, kafka::transactional_output& output) {
     const std::string text = "invoice for " + order.value().str();
     output.send({.topic = "invoices", .key = order.key(), .value = text, .headers = order.headers()});
-    // The second order fails once. Its transaction is aborted, so read_committed consumers never see its output.
+    // The second order fails once. The output of that call is dropped, and its transaction is aborted.
     if (++calls == 2) throw std::runtime_error("out of paper");
     if (order.value().view() == "plums") stop.request_stop();
   };

@@ -10,3 +10,4 @@
 #include <kafka/async_consumer.hpp>
 #include <kafka/async_producer.hpp>
 #include <kafka/async_share_consumer.hpp>
+#include <kafka/async_transactional_processor.hpp>

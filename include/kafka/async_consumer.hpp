@@ -40,6 +40,8 @@ class consumer_engine;
 KAFKA_BEGIN_EXPORTS
 namespace kafka::async {
 
+class transactional_processor;
+
 /// The types that async_commit can commit. Any other type in that position is an optional argument.
 template <class Argument>
 concept committable =
@@ -321,11 +323,13 @@ class consumer {
 
  private:
   using engine_ptr = std::shared_ptr<client::consumer_engine>;
+  friend class transactional_processor;
+  explicit consumer(engine_ptr engine) noexcept : engine_(std::move(engine)) {}
 
   /// Starts a loop, which has at most one `Result`.
-  template <class... Result, class Start, class Handler, class Token>
-  static auto run(const engine_ptr& engine, Start start, run_options options, Handler handler, error* failure,
-                  Token&& token) {
+  template <class... Result, class Engine, class Start, class Handler, class Token>
+  static auto run(const std::shared_ptr<Engine>& engine, Start start, run_options options, Handler handler,
+                  error* failure, Token&& token) {
     if constexpr (std::same_as<std::remove_cvref_t<Token>, boost::asio::use_awaitable_t<>>) {
       return await_run<Result...>(engine, start, std::move(options), std::move(handler), failure);
     } else {
@@ -334,9 +338,9 @@ class consumer {
     }
   }
   /// Asio's own exception would have only the code.
-  template <class Result = void, class Start, class Handler>
-  static boost::asio::awaitable<Result> await_run(engine_ptr engine, Start start, run_options options, Handler handler,
-                                                  error* failure) {
+  template <class Result = void, class Engine, class Start, class Handler>
+  static boost::asio::awaitable<Result> await_run(std::shared_ptr<Engine> engine, Start start, run_options options,
+                                                  Handler handler, error* failure) {
     error own;
     error* const why = failure ? failure : &own;
     boost::system::error_code code;

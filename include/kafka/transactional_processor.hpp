@@ -22,13 +22,14 @@
 #include <kafka/record.hpp>
 
 namespace kafka::client {
-class transactional_loop;
-}
+class blocking_processor;
+class output_sink;
+}  // namespace kafka::client
 
 KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
-/// Configuration of kafka::transactional_processor.
+/// Configuration of kafka::transactional_processor and kafka::async::transactional_processor.
 struct transactional_processor_config {
   /// Needs group_id. The processor always turns read_committed on and auto_commit off, because only its transactions
   /// may commit progress. commit_first_position has an effect with `latest` and `by_duration`: a transaction of its
@@ -48,8 +49,8 @@ struct transactional_processor_config {
 /// Where a handler sends its output records.
 class transactional_output {
  public:
-  /// Copies the record into a batch of the open transaction. Throws kafka::error if the record was not accepted. The
-  /// handler should let that exception pass. The transaction is aborted in either case.
+  /// Copies the record. It enters the transaction when the handler has returned, and is dropped if the handler fails.
+  /// Throws kafka::error if the record cannot be sent. The call of the handler then fails, even if it catches that.
   void send(const message& record);
   void send(const message& record, error& failure);
   /// The same for a record that owns its data, as in producer::send.
@@ -59,9 +60,9 @@ class transactional_output {
   }
 
  private:
-  friend class client::transactional_loop;
-  explicit transactional_output(client::transactional_loop& loop) : loop_(&loop) {}
-  client::transactional_loop* loop_;
+  friend class client::output_sink;
+  explicit transactional_output(client::output_sink& sink) : sink_(&sink) {}
+  client::output_sink* sink_;
 };
 
 /// What a processor has done so far.
@@ -109,11 +110,12 @@ class transactional_processor {
   /// down to once a second. A coordinator that is only slow counts as an error after ten seconds.
   ///
   /// With consumer_config::on_failure, a failed record is retried while the other partitions go on, and its dead letter
-  /// is written in the transaction that commits its offset. If a handler has sent output before it fails or is
-  /// interrupted by its stop token, the transaction is aborted, so its other records are processed again. That is also
-  /// why nothing is committed while a handler is running, even after consumer_config::stop_timeout. Output that a
-  /// broker rejects for its content, such as its size, counts as a failure of its record. To find that record, the
-  /// processor repeats the aborted records and waits for the output of each.
+  /// is written in the transaction that commits its offset. A call that fails or is interrupted by its stop token
+  /// needs no abort, unless its output has exceeded producer_config::buffer_memory and was therefore written early.
+  /// No commit is made in the background while a handler runs, even after consumer_config::stop_timeout. Output for a
+  /// topic that is invalid, or still missing after max_block, counts as a failure of its record. So does output that a
+  /// broker rejects for its content, such as its size. To find that record, the processor repeats the aborted records
+  /// and waits for the output of each.
   ///
   /// Otherwise, rethrows what the handler throws, after aborting the transaction; the next run() processes its records
   /// again. The same holds for `on_error`. Throws kafka::error:
@@ -145,7 +147,7 @@ class transactional_processor {
   friend class close_guard;
   void close_for_guard(std::chrono::milliseconds timeout, bool is_unwinding);
 
-  std::shared_ptr<client::transactional_loop> loop_;
+  std::shared_ptr<client::blocking_processor> loop_;
 };
 
 }  // namespace kafka

@@ -25,8 +25,6 @@ kafka_sources(asio_kafka_consumer_fast GROUP consuming
   progress/skip_filter.cpp)
 kafka_sources(asio_kafka_consumer_fast GROUP loops
   facade/consumer.cpp
-  facade/processor_clients.cpp
-  facade/transactional_processor.cpp
   loops/kept_batch.cpp
   loops/letter_outbox.cpp
   loops/loop_control.cpp
@@ -44,8 +42,18 @@ kafka_sources(asio_kafka_consumer_fast GROUP loops
   loops/sequential/current_poll.cpp
   loops/sequential/failed_partitions.cpp
   loops/sequential/sequential_loop.cpp
-  loops/transactional_loop.cpp
   progress/key_schedule.cpp)
+# What both processors share, and the blocking one.
+kafka_sources(asio_kafka_consumer_fast GROUP processor
+  loops/processor/held_output.cpp
+  loops/processor/processor_machine.cpp
+  loops/processor/processor_machine_answers.cpp
+  loops/processor/processor_session.cpp
+  loops/processor/processor_session_output.cpp)
+kafka_sources(asio_kafka_consumer_fast GROUP blocking_processor
+  facade/processor_clients.cpp
+  facade/transactional_processor.cpp
+  loops/processor/blocking_processor.cpp)
 kafka_sources(asio_kafka_consumer_cold GROUP failures
   progress/failure_rules.cpp
   progress/letter.cpp)
@@ -66,3 +74,6 @@ kafka_sources(asio_kafka_more_async_fast GROUP async
   loops/parallel/async_run_concurrent.cpp
   loops/sequential/async_run_sequential.cpp
   facade/async_send_all.cpp)
+kafka_sources(asio_kafka_more_async_fast GROUP async_processor
+  facade/async_transactional_processor.cpp
+  loops/processor/async_processor_run.cpp)

@@ -49,6 +49,7 @@ kafka_add_test(fake_groups VIRTUAL_TIME SOURCES
     loop_commits_test.cpp
     processor_callbacks_test.cpp
     processor_errors_test.cpp
+    processor_output_test.cpp
     running_handler_test.cpp
     unchanged_offsets_test.cpp
     static_members_test.cpp
@@ -125,6 +126,7 @@ kafka_add_test(fake_mistakes VIRTUAL_TIME SOURCES
 # Replaces operator new, which hides some errors from the address sanitizer.
 kafka_add_test(fake_memory VIRTUAL_TIME SOURCES
     async_concurrency_test.cpp
+    async_processor_test.cpp
     async_run_test.cpp
     async_send_all_test.cpp
     batch_callbacks_test.cpp

@@ -124,6 +124,7 @@ TEST_CASE_METHOD(unclosed_clients, "a destroyed processor aborts its transaction
       transactional_processor_config{.consumer = reading(), .producer = sending("id"), .topics = {"t"}});
   processor->run([&](const record_view& record, transactional_output& output) {
     output.send({.topic = "out", .value = record.value()});
+    if (record.offset() == 0) return;
     REQUIRE(until([&] { return cluster.end_offset("out", 0) > 0; }));
     processor.reset();
   });
@@ -158,6 +159,7 @@ TEST_CASE_METHOD(unclosed_clients, "destructors keep their limits when the broke
     std::chrono::steady_clock::time_point destroyed;
     processor->run([&](const record_view& record, transactional_output& output) {
       output.send({.topic = "out", .value = record.value()});
+      if (record.offset() == 0) return;
       REQUIRE(until([&] { return cluster.end_offset("out", 0) > 0; }));
       test::cut_off(cluster, "unclosed");
       destroyed = std::chrono::steady_clock::now();

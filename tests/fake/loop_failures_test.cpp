@@ -31,8 +31,7 @@ TEST_CASE_METHOD(failing_loop, "each loop retries a failed record, writes its le
   finish();
   CHECK(result == error());
   CHECK(calls("a2!") == 3 + batch_calls(2));
-  const int repeats = batch_calls(2) + (how == processor ? 1 : 0);
-  values expected(static_cast<std::size_t>(1 + repeats), "a1");
+  values expected(static_cast<std::size_t>(1 + batch_calls(2)), "a1");
   expected.emplace_back("a3");
   CHECK(handled("a") == expected);
   CHECK(values_in("dead") == values{"a2!"});

@@ -11,7 +11,7 @@
 #include <thread>
 
 #include "client/facade/processor_clients.hpp"
-#include "client/loops/transactional_loop.hpp"
+#include "client/loops/processor/blocking_processor.hpp"
 #include "support/catch.hpp"
 #include "support/wait_until.hpp"
 
@@ -288,7 +288,7 @@ TEST_CASE_METHOD(processing_fixture, "a transaction ends by its time when there 
 TEST_CASE_METHOD(processing_fixture,
                  "positions of partitions without new records are stored anew, or brokers forget them") {
   write(0, 30);
-  client::transactional_loop one(settings(), client::processor_clients(), 20ms);
+  client::blocking_processor one(settings(), client::processor_clients(), 20ms);
   std::stop_source stop;
   std::jthread runs([&] { one.run(copy, {.stop = stop.get_token()}); });
   REQUIRE(all_stored());
@@ -310,7 +310,7 @@ TEST_CASE_METHOD(processing_fixture, "a processor keeps committing all positions
   cluster.append("retired", 0, {{.value = "last"}});
   transactional_processor_config config = settings();
   config.topics.emplace_back("retired");
-  client::transactional_loop one(config, client::processor_clients(), 20ms);
+  client::blocking_processor one(config, client::processor_clients(), 20ms);
   const auto handler = [](const record_view& record, transactional_output& output) {
     if (record.topic() == "in") copy(record, output);
   };
@@ -932,10 +932,16 @@ TEST_CASE_METHOD(processing_fixture, "a processor whose send and abort fail cont
   transactional_processor_config config = settings();
   config.producer.allow_auto_create_topics = false;
   config.producer.max_block = 50ms;  // ends before the loop's next sign of life, which would also stop it
+  config.batch_time_max = 10s;
+  config.batch_records_max = 9;
   std::atomic<int> calls = 0;
   running one(config, [&](const record_view& record, transactional_output& output) {
     copy(record, output);
-    if (++calls == 1) output.send({.topic = "missing"});
+    if (++calls != 2) return;
+    // Without written output, the abort would need no request.
+    (void)until(
+        [&] { return cluster.end_offset("out", 0) + cluster.end_offset("out", 1) + cluster.end_offset("out", 2) > 0; });
+    output.send({.topic = "missing"});
   });
   REQUIRE(all_stored());
   CHECK_FALSE(one.was_reported(fatal));  // as it would be by a transaction that the failed producer begins

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """linked_parts.py PRODUCER CONSUMER: fails unless each of the two programs has the machines and codecs of its own client, and none
-of the other's. The consumer calls poll and run, and must not have the parts of other loops."""
+of the other's or of a processor. The consumer calls poll and run, and must not have the parts of other loops."""
 import subprocess
 import sys
 
@@ -11,12 +11,13 @@ CONSUMING = ("client::fetch_machine::", "client::group_session::", "group::membe
              "make_assignor(", "protocol::decode<kafka::protocol::fetch_response>",
              "protocol::encode<kafka::protocol::join_group_request>")
 OTHER_LOOPS = ("client::catch_up_goal::update(", "client::catch_up_goal::is_reached(", "client::batch_calls::next(")
+PROCESSING = ("client::processor_machine::", "client::processor_session::", "client::blocking_processor::")
 
 
 def problems_of(program: str, own: tuple[str, ...], others: tuple[str, ...]) -> list[str]:
     symbols = subprocess.run(["nm", "--demangle", "--defined-only", program], check=True, capture_output=True, text=True).stdout
     return ([f"{program} lacks {name}" for name in own if f"kafka::{name}" not in symbols]
-            + [f"{program} contains {name}" for name in others if f"kafka::{name}" in symbols])
+            + [f"{program} contains {name}" for name in others + PROCESSING if f"kafka::{name}" in symbols])
 
 
 def main() -> None:

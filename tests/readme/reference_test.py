@@ -28,6 +28,7 @@ MAIN_CLASSES = {
     "kafka::async::producer": "async_producer.hpp",
     "kafka::async::consumer": "async_consumer.hpp",
     "kafka::async::share_consumer": "async_share_consumer.hpp",
+    "kafka::async::transactional_processor": "async_transactional_processor.hpp",
     "kafka::async::admin": "async_admin.hpp",
 }
 

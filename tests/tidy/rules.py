@@ -20,7 +20,7 @@ def _matches(pattern, text):
 # others that the file may name beyond the standard library; None: anything. Public headers: see _PUBLIC_BY_FLOOR.
 # All of src/ may include src/system.
 _LAW = (
-    (r"include/kafka/async(_abi|_admin|_consumer|_producer|_registry|_serde|_share_consumer|_tail)?\.hpp", dict(ours=(), boost=("asio", "system", "throw_exception", "version"), system=())),
+    (r"include/kafka/async(_abi|_admin|_consumer|_producer|_registry|_serde|_share_consumer|_tail|_transactional_processor)?\.hpp", dict(ours=(), boost=("asio", "system", "throw_exception", "version"), system=())),
     (r"include/kafka/described\.hpp", dict(ours=(), boost=("current_function", "describe", "mp11", "version"), system=())),
     (r"include/kafka/protobuf_", dict(ours=(), boost=(), system=("protobuf",))),
     (r"include/", dict(ours=(), boost=(), system=())),

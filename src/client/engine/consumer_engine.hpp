@@ -119,8 +119,8 @@ class consumer_engine final : public consumer_reader {
   [[nodiscard]] pending_poll& async_poll() noexcept { return async_poll_; }
   /// The same for the loops of consumer::run, batch by batch. Leaves out what the group has handled beyond its
   /// committed offsets; see beyond().
-  std::vector<record_chunk> poll_unprocessed(error& failure, std::size_t records_max) {
-    return poll_chunks(failure, records_max, error_filter::all, true);
+  std::vector<record_chunk> poll_unprocessed(error& failure, std::size_t records_max, bool skips_handled = true) {
+    return poll_chunks(failure, records_max, error_filter::all, skips_handled);
   }
   /// What a poll without a timeout does if there is nothing to return or to do, which is the case for nearly all calls
   /// of a program that never waits. False: there may be something; call poll_now.

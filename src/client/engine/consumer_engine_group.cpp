@@ -105,6 +105,8 @@ bool consumer_engine::apply_all(std::vector<action::change_group>& changes) {
   for (; !rest.empty() && !is_closed(); rest = rest.subspan(1)) {  // a listener may close the consumer
     const assignment_change& news = rest.front().news;
     const bool may_commit = news.what == kind::revoking && !news.why;
+    // A cooperative revocation comes with a new generation, which the transaction that it waits for must name.
+    if (may_commit && is_of_processor_) locked([&] { inbox_.enter_generation(rest.front()); });
     if (takes_partitions_away(rest.front()) && loop_ &&
         loop_->prepare_revocation(news.partitions, may_commit) != revocation_step::give_up) {
       const auto guard = lock();

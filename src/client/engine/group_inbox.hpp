@@ -59,9 +59,9 @@ class group_inbox {
   }
   /// Adopts the generation and member id of a change. Call it just before the change is applied, and no earlier: a
   /// transaction with records of lost partitions must not use the generation that came after the loss.
-  void enter_generation(action::change_group& change) {
+  void enter_generation(const action::change_group& change) {
     generation_ = change.generation;
-    member_id_ = std::move(change.member_id);
+    member_id_ = change.member_id;
   }
   [[nodiscard]] std::int32_t generation() const noexcept { return generation_; }
   [[nodiscard]] const std::string& member_id() const noexcept { return member_id_; }

@@ -294,6 +294,26 @@ error producer_engine::why_missing(const message& record) {
   return has_partitions ? no_partition(*route, record, record.partition.value_or(-1)) : route->failure;
 }
 
+engine_status producer_engine::check_destination(const message& record, steady_time& since, error& failure) {
+  const topic_route* const route = routes_.route_to(record.topic);
+  if (route && std::cmp_less(record.partition.value_or(0), route->queues.size())) return engine_status::accepted;
+
+  const steady_time now = after({});
+  since = std::min(since, now);
+  const steady_time until = deadline_after(since, config_.max_block);
+  if (route && is_refusal(route->failure) && route->failure_as_of >= since) {
+    failure = route->failure;
+  } else if (error refused = refusal_since(since)) {
+    failure = std::move(refused);
+  } else if (now > until) {
+    failure = topic_timed_out(record);
+  } else {
+    want(record.topic, until);
+    return engine_status::needs_topic;
+  }
+  return engine_status::failed;
+}
+
 void producer_engine::want(std::string_view topic, steady_time until) {
   runtime_->post(event::topic_wanted{std::string(topic), until});
 }

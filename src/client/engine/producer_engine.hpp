@@ -123,6 +123,13 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// append() with the hook. `failure` must be no error before.
   bool append_hooked(std::span<const message> records, delivery_callback* done, error& failure);
 
+  // For a processor, which checks records long before it appends them.
+  /// Why no cluster would accept the record, if the record alone shows that.
+  [[nodiscard]] error why_impossible(const send_permit& permit, const message& record) const;
+  /// Whether the record's topic and partition are known. If not, it looks them up, and fails as append() would after
+  /// max_block. Never blocks. Pass `never` in `since`, which is set to the beginning of the wait.
+  [[nodiscard]] engine_status check_destination(const message& record, steady_time& since, error& failure);
+
   /// Requests a look-up of the topic until `until`.
   void want(std::string_view topic, steady_time until);
   /// Calls `again` once: on the strand when the view changes or memory is released, or on the thread that ends the
@@ -351,8 +358,6 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// For a record whose topic or partition is not known: needs_topic, or `failed` if a look-up would not help.
   [[nodiscard]] engine_status without_route(const send_permit& permit, const message& record, const topic_route* route,
                                             steady_time since, error& failure) const;
-  /// Why no cluster would accept the record, if the record alone shows that.
-  [[nodiscard]] error why_impossible(const send_permit& permit, const message& record) const;
   /// The error for a missing topic or partition; no error while it may still appear.
   [[nodiscard]] error why_missing(const message& record);
   [[nodiscard]] error no_partition(const topic_route& route, const message& record, std::int32_t partition) const;

@@ -14,15 +14,9 @@ class processor_consumer final : public blocking_consumer {
  public:
   explicit processor_consumer(std::shared_ptr<consumer_facade> facade) : facade_(std::move(facade)) {}
 
-  consumer_engine& engine() noexcept override { return facade_->engine(); }
-  group::offsets::positions committed(const std::vector<topic_partition>& partitions,
-                                      std::chrono::milliseconds timeout) override {
-    return facade_->committed(partitions, timeout, {});
+  std::shared_ptr<consumer_engine> engine() override {
+    return std::static_pointer_cast<consumer_engine>(facade_->engine().shared_from_this());
   }
-  topic_description describe_topic(const std::string& topic, std::chrono::milliseconds timeout) override {
-    return facade_->describe_topic(topic, timeout);
-  }
-  void keep_alive() override { facade_->keep_alive(); }
   error close(std::chrono::milliseconds timeout) override { return facade_->close(timeout); }
   void abandon(steady_time until) noexcept override { facade_->abandon(until); }
 
@@ -37,7 +31,7 @@ std::unique_ptr<blocking_consumer> make_processor_consumer(consumer_config confi
 }  // namespace
 
 blocking_clients processor_clients() noexcept {
-  return {make_processor_consumer, tool_producer::stalls_of};
+  return {make_processor_consumer, tool_producer::engine_of};
 }
 
 }  // namespace kafka::client

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include "client/loops/blocking_clients.hpp"
+#include "client/loops/processor/blocking_clients.hpp"
 
 namespace kafka::client {
 
-/// The blocking facades, for a transactional_loop.
+/// The blocking facades, for a blocking_processor.
 [[nodiscard]] blocking_clients processor_clients() noexcept;
 
 }  // namespace kafka::client

@@ -146,7 +146,6 @@ class producer_facade {
   [[nodiscard]] producer_metrics metrics() const {
     return unless_inherited(origin_, [&] { return engine_->metrics(); });
   }
-  [[nodiscard]] std::vector<stall> stalls() const { return engine_->stalls(); }
   [[nodiscard]] const std::shared_ptr<producer_engine>& engine() const {
     throw_if_inherited(origin_);
     return engine_;
@@ -295,8 +294,8 @@ producer_metrics producer::metrics() const {
   return facade_->metrics();
 }
 
-std::vector<stall> client::tool_producer::stalls_of(const producer& sender) {
-  return sender.facade_->stalls();
+std::shared_ptr<client::producer_engine> client::tool_producer::engine_of(const producer& sender) {
+  return sender.facade_->engine();
 }
 
 void producer::init_transactions(error& failure, std::chrono::milliseconds timeout) {

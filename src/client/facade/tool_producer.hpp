@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <memory>
 #include <utility>
-#include <vector>
 
 #include <kafka/producer.hpp>
 
 namespace kafka::client {
+
+class producer_engine;
 
 /// Creates producers for kafka-cli and kafka-bench, with produce_rules that the public configuration does not offer.
 struct tool_producer {
@@ -29,8 +31,8 @@ struct tool_producer {
   [[nodiscard]] static producer for_benchmark(producer_config config) {
     return {tool_producer{.recreates_topics = false}, std::move(config)};
   }
-  /// The stalls of producer::metrics(), for a processor. That call would also start the health checks of brokers.
-  [[nodiscard]] static std::vector<stall> stalls_of(const producer& sender);
+  /// For a processor, which shares its calls with the asynchronous one.
+  [[nodiscard]] static std::shared_ptr<producer_engine> engine_of(const producer& sender);
 
   bool stops_partition_at_gap = false;
   bool recreates_topics = true;

@@ -6,17 +6,13 @@
 #include "client/engine/consumer_engine.hpp"
 #include "client/facade/close_failure.hpp"
 #include "client/facade/processor_clients.hpp"
-#include "client/loops/transactional_loop.hpp"
+#include "client/loops/processor/blocking_processor.hpp"
 #include "client/runtime/inherited.hpp"
 
 namespace kafka {
 
-void transactional_output::send(const message& record) {
-  loop_->send(record);
-}
-
 transactional_processor::transactional_processor(transactional_processor_config config)
-    : loop_(bound_to_process(client::transactional_loop::make(std::move(config), client::processor_clients()))) {}
+    : loop_(bound_to_process(client::blocking_processor::make(std::move(config), client::processor_clients()))) {}
 std::optional<transactional_processor> transactional_processor::create(transactional_processor_config config,
                                                                        error& failure) {
   return construct_or_report<transactional_processor>(failure, std::move(config));
@@ -52,9 +48,6 @@ void transactional_processor::close_for_guard(std::chrono::milliseconds timeout,
 
 // --- without exceptions
 
-void transactional_output::send(const message& record, error& failure) {
-  call_or_report(failure, [&] { send(record); });
-}
 void transactional_processor::run(const any_handler& handler, error& failure, const std::stop_token& stop,
                                   const error_handler& on_error) {
   call_or_report(failure, [&] { run(handler, stop, on_error); });

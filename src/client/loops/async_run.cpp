@@ -15,7 +15,7 @@ run_operation::run_operation(arguments&& given)
     : engine_(std::move(given.engine)),
       options_(std::move(given.options)),
       handler_(std::move(given.handler)),
-      control_(*engine_, {}, handler_.takes_token() || given.takes_token),
+      control_(*engine_, {}, handler_.takes_token() || given.takes_token, given.letter_sender),
       strand_(boost::asio::make_strand(executor_of(*engine_))),
       owner_(strand_, never),
       next_advance_(strand_),

@@ -47,6 +47,7 @@ class run_operation : public client::async_loop, public std::enable_shared_from_
     consumer::any_handler handler;
     /// A loop that keeps its handler itself leaves `handler` empty, and sets this.
     bool takes_token = false;
+    client::loop_control::letter_sender letter_sender = client::loop_control::letter_sender::policy;
   };
 
   /// Starts the loop, or returns the reason why it cannot start.

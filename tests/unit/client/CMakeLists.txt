@@ -29,6 +29,7 @@ kafka_add_test(unit_client
     progress/revocation_rule_test.cpp
     progress/shutdown_rule_test.cpp
     loops/failed_record_test.cpp
+    loops/processor/processor_machine_test.cpp
     consume/offset_lookups_test.cpp
     progress/processed_ranges_test.cpp
     progress/skip_filter_test.cpp

@@ -31,7 +31,7 @@ class failed_records {
   /// Replaces the record's previous failure.
   void add(ticket one, failed_record waiting) {
     const failed_record& added = records_.insert_or_assign(one, std::move(waiting)).first->second;
-    if (!added.letter()) retries_.emplace(added.due_at(), one);
+    if (added.due_at() != never) retries_.emplace(added.due_at(), one);
   }
   void remove(ticket one) {
     const auto removed = records_.extract(one);
@@ -53,7 +53,7 @@ class failed_records {
 
  private:
   std::unordered_map<ticket, failed_record> records_;
-  /// Those that wait for the end of their backoff, by that time.
+  /// Those that wait for the end of their backoff, by that time. A letter that a processor must send is due at once.
   std::set<std::pair<steady_time, ticket>> retries_;
 };
 

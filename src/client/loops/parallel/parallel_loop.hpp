@@ -59,13 +59,14 @@ class parallel_loop : public record_loop {
     full,     ///< Wait for take_wakeup_request().
   };
 
-  /// For the two limits see `backpressure`.
+  /// For the two limits see `backpressure`. With style::transactional, no progress is stored beyond the offsets.
   parallel_loop(consumer_engine& engine, const loop_options& options, loop_control& control, std::size_t records_max,
-                std::size_t ready_max)
+                std::size_t ready_max, style how = style::parallel)
       : engine_(engine),
         control_(control),
         errors_(engine, options),
         handlers_max_(options.concurrency),
+        style_(how),
         limits_{.records_max = records_max, .ready_max = ready_max} {}
   ~parallel_loop() = default;
 
@@ -92,6 +93,23 @@ class parallel_loop : public record_loop {
   virtual void wake_handlers() {}
   /// may_start_handler() may have become true.
   virtual void resume_handlers() {}
+
+  // --- the same for a processor, which holds the output of finished records until it is in a transaction
+
+  /// The first record that a commit must not pass.
+  [[nodiscard]] virtual key_schedule::position processed_position(key_schedule::queue_id queue) const {
+    return schedule_.position_of(queue);
+  }
+  /// Whether no more records of the queue should be polled. `partitions` are assigned.
+  [[nodiscard]] virtual bool holds_too_much(key_schedule::queue_id /*queue*/, std::size_t /*partitions*/) {
+    return false;
+  }
+  /// The queue's records from this offset on are forgotten, also the finished ones.
+  virtual void on_dropped(key_schedule::queue_id /*queue*/, std::int64_t /*from*/) {}
+  /// Whether the revocation of these partitions must wait, as for a handler.
+  [[nodiscard]] virtual bool has_uncommitted(const std::vector<topic_partition>& /*partitions*/) { return false; }
+  /// Without the lock, before the error is reported. It may throw, which ends the loop.
+  virtual void on_poll_error(const error& /*failure*/) {}
 
   // --- for the polling thread (parallel_loop.cpp)
 
@@ -164,12 +182,15 @@ class parallel_loop : public record_loop {
     if (!record) return false;
     return record->partition() == partition.partition && record->topic() == partition.topic;
   }
+  /// For the polling thread: whether the record's partition is being revoked, or is lost.
+  [[nodiscard]] bool is_revoked(const record_view& record) const;
   [[nodiscard]] static stall stall_of(const topic_partition& where, std::int64_t offset, steady_time::duration lasts);
 
   consumer_engine& engine_;
   loop_control& control_;
   loop_errors errors_;
   const std::size_t handlers_max_;
+  const style style_;
   /// A paused partition waits for its handlers or its dead letters. Only for the polling thread.
   bool has_pending_pause_ = false;
   std::atomic<bool> has_failed_{false};

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // How a parallel loop stops processing a partition: after a revocation, a seek, a pause or a recreation of the topic.
+#include <algorithm>
 #include <utility>
 
 #include "client/loops/parallel/parallel_loop.hpp"
@@ -24,8 +25,15 @@ revocation_step parallel_loop::prepare_revocation(const std::vector<topic_partit
     schedule_.freeze(found->second.queue);
     if (schedule_.taken(found->second.queue) > 0) has_running_handlers = true;
   }
+  if (may_commit && has_uncommitted(partitions)) has_running_handlers = true;
   wake_handlers();
   return control_.check_revocation(partitions, since, may_commit, has_running_handlers);
+}
+
+bool parallel_loop::is_revoked(const record_view& record) const {
+  if (!revocation_) return false;
+  return std::ranges::any_of(revocation_->partitions,
+                             [&](const topic_partition& where) { return is_record_of(&record, where); });
 }
 
 void parallel_loop::give_up(const std::vector<topic_partition>& partitions, bool /*may_commit*/) {
@@ -190,6 +198,7 @@ void parallel_loop::forget(partition_map::iterator which, batches& spent) {
   // Otherwise a thread would start the records of this partition that it has already taken.
   reclaim_records(spent);
   std::vector<ticket> dropped;
+  on_dropped(which->second.queue, 0);
   schedule_.close(which->second.queue, dropped);
   release(dropped, spent);
   if (which->second.is_suspended) engine_.set_suspended({which->first}, false);

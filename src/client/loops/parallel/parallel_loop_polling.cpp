@@ -38,13 +38,15 @@ parallel_loop::poll_result parallel_loop::poll() {
   }
 
   error failure;
-  std::vector<record_chunk> chunks = engine_.poll_unprocessed(failure, *wanted);
+  // A transaction replaces stored progress, so a processor skips none of the records that it lists.
+  std::vector<record_chunk> chunks = engine_.poll_unprocessed(failure, *wanted, style_ != style::transactional);
   if (!chunks.empty()) {
     schedule(std::move(chunks));
     return poll_result::records;
   }
   if (failure == client_errc::topic_recreated) drop_recreated_topics();
   const bool is_postponed = postpone_error(failure);
+  if (failure && !is_postponed) on_poll_error(failure);
   if (!is_postponed) errors_.check_poll(failure);
   if (failure) return poll_result::again;
   return poll_result::nothing;
@@ -108,7 +110,8 @@ void parallel_loop::update_suspensions() {
       const bool is_over_share = limits_.exceeds_share(schedule_, state.queue, state.is_suspended);
       is_over_share_[state.queue] = is_over_share;
 
-      const bool must_suspend = is_over_share || state.postponed_error_at > 0;
+      const bool must_suspend =
+          is_over_share || state.postponed_error_at > 0 || holds_too_much(state.queue, limits_.partitions);
       if (must_suspend == state.is_suspended) continue;
       state.is_suspended = must_suspend;
       if (must_suspend) {
@@ -222,7 +225,8 @@ parallel_loop::partition_state& parallel_loop::find_or_add_partition(const topic
   partition_state& made = partitions_[where];
   made.topic_id = engine_.topic_of(where);
   // Commits list the records beyond their offset only for a topic that can be recognized by its id.
-  const bool commits_ranges = !engine_.config().group_id.empty() && !made.topic_id.is_zero();
+  const bool commits_ranges =
+      style_ != style::transactional && !engine_.config().group_id.empty() && !made.topic_id.is_zero();
   made.queue = schedule_.open(first.offset(), first.leader_epoch(), commits_ranges);
   KAFKA_ASSERT(made.queue < is_over_share_.size(), "the schedule reuses the queues of forgotten partitions");
   made.stop = std::move(stop);
@@ -237,6 +241,7 @@ void parallel_loop::drop_truncated(const partition_state& state, const record_vi
   // Otherwise a thread would start records that it has already taken, and that the truncation has removed.
   reclaim_records(spent);
   std::vector<ticket> dropped;
+  on_dropped(state.queue, first.offset());
   schedule_.rewind(state.queue, first.offset(), first.leader_epoch(), dropped);
   release(dropped, spent);
   wake_handlers();

@@ -43,12 +43,12 @@ void parallel_loop::commit_if_due() {
 }
 
 bool parallel_loop::has_progress(const partition_state& state) const {
-  if (schedule_.position_of(state.queue).offset != state.reported_offset) return true;
+  if (processed_position(state.queue).offset != state.reported_offset) return true;
   return schedule_.finished(state.queue) != state.reported_count;
 }
 
 bool parallel_loop::is_report_due(const partition_state& state, steady_time now) const {
-  if (schedule_.position_of(state.queue).offset != state.reported_offset) return true;
+  if (processed_position(state.queue).offset != state.reported_offset) return true;
   // Another thread has reported the last record, but could not say that it was the last.
   if (state.is_reported_unfinished && state.reported_offset >= state.polled_end) return true;
   if (now < state.report_ranges_at) return false;
@@ -56,7 +56,7 @@ bool parallel_loop::is_report_due(const partition_state& state, steady_time now)
 }
 
 void parallel_loop::report_partition(const topic_partition& where, partition_state& state) {
-  const key_schedule::position first_unfinished = schedule_.position_of(state.queue);
+  const key_schedule::position first_unfinished = processed_position(state.queue);
   progress_report report{.needs_commit = has_progress(state)};
   // Only the polling thread knows that no records are on their way from the engine to the schedule.
   if (is_polling_thread() && first_unfinished.offset >= state.polled_end) {
@@ -65,7 +65,7 @@ void parallel_loop::report_partition(const topic_partition& where, partition_sta
     // The records of running handlers do not count as received, because one handler's commit() would include them all.
     report.processed = progress_mark{first_unfinished.offset, first_unfinished.leader_epoch};
     report.received = report.processed;
-    report.beyond = processed_beyond_offset(where, state);
+    if (style_ != style::transactional) report.beyond = processed_beyond_offset(where, state);
   }
   state.reported_offset = first_unfinished.offset;
   state.reported_count = schedule_.finished(state.queue);

@@ -89,6 +89,8 @@ class current_poll final : public record_loop {
   }
   /// In place of on_handler_ended(), for a record that has its dead letter.
   void on_letter_written() noexcept { mark_processed(); }
+  /// The same for a record whose output a processor has added to its transaction.
+  void on_output_written() noexcept { mark_processed(); }
   /// Leaves the current record unprocessed, and skips the rest of its partition.
   void leave_unprocessed();
 

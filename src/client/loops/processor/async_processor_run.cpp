@@ -1,0 +1,499 @@
+// SPDX-License-Identifier: Apache-2.0
+// The loop of async::transactional_processor. Handlers run as in a consumer's concurrent async_run, also while a
+// transaction commits. The output of each is held until all earlier records of its partition have finished, and is then
+// released into the transaction. Only released records count as processed, so a commit needs no stored progress.
+#include "client/loops/processor/async_processor_run.hpp"
+
+#include <algorithm>
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <utility>
+#include <vector>
+
+#include "client/loops/parallel/async_run_concurrent.hpp"
+#include "client/loops/processor/failure_history.hpp"
+#include "client/loops/processor/held_calls.hpp"
+#include "client/progress/letter.hpp"
+
+namespace kafka::async {
+
+namespace {
+
+using client::held_call;
+using client::held_calls;
+using client::processor_machine;
+using client::processor_session;
+using std::chrono::milliseconds;
+
+/// Output is released this long after a handler has returned, together with that of the handlers that follow.
+constexpr milliseconds release_delay{1};
+/// How often output that waits for the producer's buffer is tried again.
+constexpr milliseconds append_interval{2};
+/// How long a handler that has returned still waits for the topics of its output when its record is to be given up.
+constexpr milliseconds destination_grace{1000};
+/// The wait before the topic of a record's output is looked up again, after that has failed.
+constexpr milliseconds destination_backoff{500};
+
+boost::asio::awaitable<void> no_handler() {
+  co_return;
+}
+
+class processor_run final : public concurrent_run {
+ public:
+  processor_run(arguments&& given, std::shared_ptr<processor_session> session,
+                transactional_processor::any_handler handler)
+      : concurrent_run(std::move(given), style::transactional),
+        session_(std::move(session)),
+        own_handler_(std::move(handler)) {}
+  ~processor_run() override { processor_run::detach(); }
+
+ private:
+  using queue_id = client::key_schedule::queue_id;
+  using phase = processor_machine::phase;
+
+  enum class stage : std::uint8_t {
+    running,
+    /// No handler is waited for any more. What has finished is committed, unless a transaction fails.
+    draining,
+    /// The time for that is over, so no further transaction begins.
+    out_of_time,
+  };
+
+  // --- the beginning and the end
+
+  void on_attached() override {
+    engine_.share_prefetching();
+    processor_session::run_callbacks callbacks;
+    if (options_.on_error) {
+      callbacks.on_error = [this](const error& failure) {
+        if (!engine_.is_abandoned()) options_.on_error(failure);
+      };
+    }
+    callbacks.wake = [weak = weak_from_this()] {
+      if (const auto self = std::static_pointer_cast<processor_run>(weak.lock())) self->post_drive();
+    };
+    callbacks.on_committed = [this](const std::vector<group_offset>& offsets) {
+      for (const group_offset& one : offsets) history_.remove_before(one.partition, one.offset);
+    };
+    session_->begin_run(std::move(callbacks));
+    post_drive();
+  }
+
+  [[nodiscard]] bool may_detach() override {
+    if (engine_.is_abandoned()) return true;
+    if (stage_ == stage::running) {
+      stage_ = stage::draining;
+      machine_.skip_backoff(client::after({}));
+    }
+    drive();
+    if (session_->is_calling() || machine_.has_transaction()) return false;
+    if (error failure = machine_.final_error()) end_with(std::move(failure));
+    return true;
+  }
+
+  void detach() override {
+    if (!is_attached()) return;
+    concurrent_run::detach();
+    session_->end_run();
+    drive_timer_.cancel();
+    recycle_dropped();
+  }
+
+  void release_callbacks() override {
+    own_handler_ = {};
+    calls_.clear();
+    spare_.clear();
+    history_.clear();
+  }
+
+  /// From this time on, each call of the producer gets only one attempt.
+  [[nodiscard]] steady_time stop_deadline() const {
+    if (requested_mode() == client::shutdown_mode::immediate) return {};
+    return control_.deadline();
+  }
+
+  // --- a handler's call
+
+  [[nodiscard]] boost::asio::awaitable<void> call_handler(runner& own) override {
+    held_call& call = begin_call(own);
+    client::failure_history::entry* const failed = history_.find(own.record);
+    if (failed && failed->letter) {
+      call.is_letter = true;
+      return no_handler();
+    }
+    if (failed && failed->rejection) std::rethrow_exception(std::exchange(failed->rejection, nullptr));
+    return own_handler_(own.record, call.output, *own.stop);
+  }
+
+  [[nodiscard]] held_call& begin_call(const runner& own) {
+    if (own.ticket >= calls_.size()) calls_.resize(own.ticket + 1);
+    held_calls::pointer& call = calls_[own.ticket];
+    if (!call && spare_.empty()) call = std::make_unique<held_call>();
+    if (!call) {
+      call = std::move(spare_.back());
+      spare_.pop_back();
+    }
+    call->held.clear();
+    call->begin(own.record, session_->producer());
+    return *call;
+  }
+
+  /// The record is finished only when the topics of its output are known. So a missing one holds up no transaction.
+  [[nodiscard]] milliseconds check_result(runner& own, std::exception_ptr& thrown) override {
+    if (own.ticket >= calls_.size() || !calls_[own.ticket]) return {};  // there was no memory for the call
+    held_call& call = *calls_[own.ticket];
+    // A send fails the call even if the handler has caught its error.
+    if (call.send_failure) thrown = std::make_exception_ptr(call.send_failure);
+    if (thrown) return {};
+    try {
+      if (call.is_letter && call.held.empty()) hold_letter(own.record, call);
+      return await_destinations(own, call, thrown);
+    } catch (...) {
+      own.outcome = client::unfinished_outcome{.fatal = std::current_exception()};
+      return {};
+    }
+  }
+
+  /// Throws if the letter can never be written.
+  void hold_letter(const record_view& failed, held_call& call) {
+    client::failure_history::entry* const known = history_.find(failed);
+    KAFKA_ASSERT(known && known->letter, "the letter is held in the step in which it was found");
+    record& letter = *known->letter;
+    if (known->rejection)
+      session_->shorten_or_throw(letter, client::cause_of(std::exchange(known->rejection, nullptr)));
+    const client::producer_engine& producer = *session_->producer();
+    while (const error why = processor_session::check_content(producer, client::retained_message(letter).get(), true))
+      session_->shorten_or_throw(letter, why);
+    call.send(client::retained_message(letter).get());
+  }
+
+  /// Throws what ends the loop.
+  [[nodiscard]] milliseconds await_destinations(runner& own, held_call& call, std::exception_ptr& thrown) {
+    for (; call.destinations_found < call.held.size(); ++call.destinations_found) {
+      error failure;
+      const message to = call.held.destination_of(call.destinations_found);
+      const milliseconds wait = session_->check_destination(to, call.waits_since, failure);
+      if (!failure && wait.count() == 0) {
+        call.waits_since = never;
+        continue;
+      }
+      const bool is_given_up = !is_running() || is_revoked(own.record);
+      const bool has_waited = failure || client::after({}) >= call.waits_since + destination_grace;
+      if (is_given_up && has_waited) {
+        own.outcome.emplace();
+        return {};
+      }
+      if (!failure) return wait;
+      call.waits_since = never;
+      return on_destination_failed(call, failure, thrown);
+    }
+    return {};
+  }
+
+  [[nodiscard]] milliseconds on_destination_failed(const held_call& call, const error& failure,
+                                                   std::exception_ptr& thrown) {
+    const transactional_processor_config& config = session_->config();
+    if (call.is_letter) {
+      if (!client::is_letter_retriable(failure))
+        throw client::letter_failure(config.consumer.on_failure.dead_letters, failure);
+    } else if (const error own = session_->as_record_failure(failure)) {
+      thrown = std::make_exception_ptr(own);
+      return {};
+    } else if (!options_.on_error && client::is_permanent(failure, config.producer.connection)) {
+      throw error(failure);
+    }
+    // Many handlers may wait for one topic.
+    if (client::after({}) >= report_destination_at_) {
+      report_destination_at_ = client::after(destination_backoff);
+      session_->report_setback(failure);
+      post_drive();
+    }
+    return destination_backoff;
+  }
+
+  [[nodiscard]] client::unfinished_outcome judge_failure(runner& own, const std::exception_ptr& thrown) override {
+    if (own.ticket < calls_.size() && calls_[own.ticket]) calls_[own.ticket]->held.clear();
+    const client::failure_history::entry* const before = history_.find(own.record);
+    const client::failure_count count = before ? before->count : client::failure_count();
+    client::unfinished_outcome outcome = control_.on_unfinished(own.record, thrown, *own.stop, count, own.ticket);
+    if (!outcome.waiting) return outcome;
+
+    client::failure_history::entry& failed =
+        history_.find_or_add(own.record.to_topic_partition(), own.record.offset(), own.record.timestamp());
+    failed.count = outcome.waiting->count();
+    if (client::pending_letter* const letter = outcome.waiting->letter()) failed.letter = std::move(letter->content);
+    return outcome;
+  }
+
+  void on_record_finished(const runner& own) override {
+    held_calls::pointer call = std::move(calls_[own.ticket]);
+    const queue_id queue = schedule_.queue_of(own.ticket);
+    if (queue == none) return dropped_.push_back(std::move(call));
+
+    if (queue >= held_.size()) held_.resize(queue + 1);
+    held_calls& held = held_[queue];
+    if (held.empty()) {
+      held.where.topic = own.record.topic();
+      held.where.partition = own.record.partition();
+    }
+    // A suspect counts when a broker has accepted its output.
+    if (!call->is_letter && !machine_.is_suspect(call->as_record_of(held.where))) control_.on_processed();
+    held_bytes_ -= held.bytes();
+    held.add(std::move(call));
+    held_bytes_ += held.bytes();
+    if (!session_->is_calling()) drive_by({});
+  }
+
+  // --- what parallel_loop asks
+
+  [[nodiscard]] bool has_releasable(queue_id queue) const {
+    if (queue >= held_.size() || held_[queue].empty()) return false;
+    return held_[queue].first().offset < schedule_.position_of(queue).offset;
+  }
+
+  [[nodiscard]] client::key_schedule::position processed_position(queue_id queue) const override {
+    if (!has_releasable(queue)) return schedule_.position_of(queue);
+    const held_call& first = held_[queue].first();
+    return {first.offset, first.leader_epoch};
+  }
+
+  /// This stops only new records. Those in the schedule always start, because held output may wait for any of them.
+  [[nodiscard]] bool holds_too_much(queue_id queue, std::size_t partitions) override {
+    if (queue >= held_.size()) return false;
+    const held_calls& held = held_[queue];
+    const transactional_processor_config& config = session_->config();
+    // A partition may use any memory that is free, and its equal share otherwise.
+    const std::size_t limit = config.producer.buffer_memory / 2;
+    const bool exceeds_share = held_bytes_ > limit && held.bytes() * partitions > limit;
+    // The transactions are slower than the handlers. More results would only be lost in an abort.
+    const std::size_t enough = std::max(config.batch_records_max, handlers_max_);
+    const bool is_ahead = has_releasable(queue) && held.size() * partitions / 4 > enough;
+    if (!exceeds_share && !is_ahead) return false;
+    has_suspended_partition_ = true;
+    return true;
+  }
+
+  void on_dropped(queue_id queue, std::int64_t from) override {
+    if (queue >= held_.size()) return;
+    held_calls& held = held_[queue];
+    if (adding_ == queue && held.first().offset >= from) {
+      // A part of its output is in the transaction.
+      adding_ = none;
+      machine_.abort_transaction({}, client::after({}));
+      post_drive();
+    }
+    held_bytes_ -= held.bytes();
+    held.drop_from(from, dropped_);
+    held_bytes_ += held.bytes();
+  }
+
+  void on_poll_error(const error& failure) override {
+    if (engine_.is_abandoned()) return;
+    session_->check_poll_error(failure);
+    if (failure == client_errc::topic_recreated) history_.clear();
+  }
+
+  [[nodiscard]] bool has_uncommitted(const std::vector<topic_partition>& partitions) override {
+    session_->take_first_positions();
+    bool waits = machine_.is_committing_any(partitions);
+    for (queue_id queue = 0; queue < held_.size() && !waits; ++queue) {
+      if (!machine_.is_ready() || !has_releasable(queue)) continue;
+      waits = std::ranges::count(partitions, held_[queue].where) > 0;
+    }
+    if (!waits) return false;
+    is_commit_awaited_ = true;
+    post_drive();
+    return true;
+  }
+
+  void give_up(const std::vector<topic_partition>& partitions, bool may_commit) override {
+    if (may_commit) {
+      machine_.on_revoked(partitions, client::after({}));
+    } else {
+      machine_.on_lost(partitions, client::after({}));
+    }
+    concurrent_run::give_up(partitions, may_commit);
+    for (const topic_partition& where : partitions) history_.remove_before(where, INT64_MAX);
+    post_drive();
+  }
+
+  // --- transactions
+
+  void advance() override {
+    drive();
+    concurrent_run::advance();
+  }
+
+  void post_drive() {
+    boost::asio::post(strand_, [this, self = shared_from_this()] { drive(); });
+  }
+
+  void drive_by(steady_time when) {
+    if (when >= drive_at_ || !is_attached()) return;
+    // A time in the past would let each handler's end start the timer again.
+    drive_at_ = {};
+    const steady_time soon = client::after(release_delay);
+    if (when > soon) drive_at_ = when;
+    drive_timer_.expires_at(std::max(when, soon));
+    drive_timer_.async_wait([this, self = shared_from_this()](const boost::system::error_code& cancelled) {
+      if (cancelled) return;
+      drive_at_ = never;
+      drive();
+    });
+  }
+
+  /// Takes the result of the producer's call, releases what output it can, and starts the next call.
+  void drive() {
+    if (!is_attached() || engine_.is_abandoned()) return;
+    const std::uint64_t changes = engine_.change_count();
+    const bool was_running = is_running();
+    try {
+      step_machine();
+    } catch (...) {
+      fail(std::current_exception());
+      machine_.abort_transaction({}, client::after({}));
+      post_drive();
+    }
+    if (session_->failure()) fail(session_->failure());
+    const bool has_sought = engine_.change_count() != changes;
+    if (has_sought || was_running != is_running()) post_advance();
+  }
+
+  void step_machine() {
+    if (!is_running()) machine_.stop(stop_deadline());
+    if (stage_ == stage::running) machine_.resume(client::after({}));
+    session_->apply_result();
+    if (engine_.is_abandoned()) return;
+    session_->take_first_positions();
+    release_output();
+    recycle_dropped();
+
+    const steady_time now = client::after({});
+    const bool is_out_of_time = stage_ != stage::running && now >= stop_deadline();
+    if (is_out_of_time && machine_.current() == phase::adding) machine_.abort_transaction({}, now);
+    if (machine_.current() == phase::open) {
+      if (std::exchange(is_commit_awaited_, false) || stage_ != stage::running) machine_.commit();
+      machine_.commit_if_due(now);
+    }
+    if (is_out_of_time && machine_.record_count() > 0) stage_ = stage::out_of_time;
+    if (session_->start_call()) return;
+    if (machine_.current() == phase::adding) return drive_by(now + append_interval);
+    if (stage_ == stage::running) drive_by(machine_.deadline());
+  }
+
+  /// Moves held output into the transaction, until that is full or the producer has to be waited for.
+  void release_output() {
+    if (adding_ != none && !continue_record()) return;
+    if (stage_ == stage::out_of_time) return;
+    // The partitions take turns, so that each gets into some transaction.
+    const std::size_t first = next_turn_;
+    for (std::size_t turn = first; turn < first + held_.size(); ++turn) {
+      if (!release_partition(static_cast<queue_id>(turn % held_.size()))) return;
+    }
+  }
+
+  /// Returns false if the transaction takes no more records now.
+  [[nodiscard]] bool release_partition(queue_id queue) {
+    if (!has_releasable(queue)) return true;
+    const held_calls& held = held_[queue];
+    // After a seek or a loss, the next step() drops what is held.
+    if (engine_.change_since_poll(held.where) != client::consumer_engine::partition_change::none) return true;
+    while (has_releasable(queue)) {
+      if (!session_->begin_record(held.first().as_record_of(held.where))) return false;
+      adding_ = queue;
+      next_turn_ = queue + 1;
+      if (!continue_record()) return false;
+    }
+    return true;
+  }
+
+  /// Appends the output of the first call of `adding_`. Returns true when that is complete.
+  [[nodiscard]] bool continue_record() {
+    held_calls& held = held_[adding_];
+    held_call& call = held.first();
+    if (machine_.current() == phase::adding) {
+      const auto result = session_->append(call.held, call.is_letter, processor_session::waiting::never);
+      if (result == processor_session::append_result::appended && !machine_.start_check()) {
+        end_record(held);
+        return true;
+      }
+    }
+    if (const std::exception_ptr rejection = session_->take_rejection()) {
+      // The policy gets it when the record is read again.
+      history_.find_or_add(held.where, call.offset, call.timestamp).rejection = rejection;
+    }
+    if (!machine_.is_adding()) adding_ = none;
+    return false;
+  }
+
+  void end_record(held_calls& held) {
+    const held_call& call = held.first();
+    if (!call.is_letter && machine_.is_suspect(call.as_record_of(held.where))) control_.on_processed();
+    dropped_.emplace_back();
+    {
+      const std::lock_guard lock(mutex_);
+      held_bytes_ -= held.bytes();
+      dropped_.back() = held.take_first();
+      held_bytes_ += held.bytes();
+    }
+    machine_.end_record();
+    adding_ = none;
+    if (std::exchange(has_suspended_partition_, false)) post_advance();
+  }
+
+  /// Without the lock, because it may call the observers of on_send.
+  void recycle_dropped() {
+    const std::size_t spare_max = 2 * std::max(handlers_max_, session_->config().batch_records_max);
+    for (held_calls::pointer& call : dropped_) {
+      if (spare_.size() >= spare_max || spare_bytes_exceeded(*call)) continue;
+      call->held.clear();
+      spare_.push_back(std::move(call));
+    }
+    dropped_.clear();
+  }
+  /// Whether keeping the memory of as many such calls as there are spare ones would exceed buffer_memory.
+  [[nodiscard]] bool spare_bytes_exceeded(const held_call& call) const {
+    return call.held.bytes() * spare_.size() > session_->config().producer.buffer_memory;
+  }
+
+  const std::shared_ptr<processor_session> session_;
+  processor_machine& machine_ = session_->machine();
+  transactional_processor::any_handler own_handler_;
+  stage stage_ = stage::running;
+  client::failure_history history_;
+
+  /// By ticket: the calls whose records are not finished.
+  std::vector<held_calls::pointer> calls_;
+  /// By queue. Other threads read it for the progress, so it changes with the lock.
+  std::vector<held_calls> held_;
+  std::size_t held_bytes_ = 0;
+  /// The calls that are over, and those that are ready for reuse.
+  std::vector<held_calls::pointer> dropped_;
+  std::vector<held_calls::pointer> spare_;
+  /// The queue whose first call is being added to the transaction, or `none`.
+  queue_id adding_ = none;
+  /// The queue that is released first.
+  std::size_t next_turn_ = 0;
+
+  /// A revocation waits for the transaction.
+  bool is_commit_awaited_ = false;
+  /// A release may let holds_too_much() resume a partition.
+  bool has_suspended_partition_ = false;
+  steady_time report_destination_at_{};
+  boost::asio::steady_timer drive_timer_{strand_};
+  /// When that timer expires; the epoch if that is within `release_delay`.
+  steady_time drive_at_ = never;
+};
+
+}  // namespace
+
+std::shared_ptr<run_operation> make_processor_run(run_operation::arguments&& given,
+                                                  std::shared_ptr<processor_session> session,
+                                                  transactional_processor::any_handler handler) {
+  given.takes_token = handler.takes_token();
+  given.letter_sender = client::loop_control::letter_sender::transaction;
+  return std::make_shared<processor_run>(concurrent_run::limited(std::move(given)), std::move(session),
+                                         std::move(handler));
+}
+
+}  // namespace kafka::async
