@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """transactional_processor on a real broker: what two of them copy is there once and in order, though one of them is killed
-again and again."""
+again and again. The same for three asynchronous processors on three nodes, which are disturbed in more ways."""
 
+import os
 import signal
 import time
 
@@ -73,6 +74,99 @@ class ExactlyOnce(ChaosTest):
 class ExactlyOnceLong(ExactlyOnce):
     """The long form, in `scripts/test --chaos`."""
     records, kills = 100_000, 12
+
+
+class ExactlyOnceOnNodes(ChaosTest):
+    """Input keeps arriving until all disturbances are over, and every 97th record fails."""
+
+    rounds, records_at_once = 1, 2000
+
+    @classmethod
+    def setUpClass(cls):
+        cls.addClassCleanup(cls.cluster.stop)
+        cls.cluster.start(os.getpid(), nodes=3, settings=(
+            "broker.session.timeout.ms=6000", "broker.heartbeat.interval.ms=500", "replica.lag.time.max.ms=5000",
+            "group.consumer.min.session.timeout.ms=6000", "group.consumer.session.timeout.ms=6000",
+            "group.consumer.min.heartbeat.interval.ms=500", "group.consumer.heartbeat.interval.ms=500"))
+        super().setUpClass()
+
+    def begin(self, name, settings):
+        self.source, self.target, self.letters = (self.create(f"{name}-{each}", partitions=PARTITIONS)
+                                                  for each in ("in", "out", "dead"))
+        self.settings, self.written, self.ended = settings, [[] for _ in range(PARTITIONS)], []
+        self.members = [self.member(index) for index in range(3)]
+
+    def member(self, index):
+        return self.start("chaos_processor", "--brokers", self.brokers, "--from", self.source, "--to", self.target,
+                          "--dead-letters", self.letters, "--group", self.source, "--transactional-id", f"{self.source}-{index}",
+                          "--concurrency", "20", "--record-ms", "40", "-X", "processing.order=none", *self.settings)
+
+    def work(self, index):
+        """Adds input, and returns when this member is in the middle of processing some."""
+        member = self.members[index]
+        before = ExactlyOnce.handled(member.lines)
+        for partition, values in enumerate(self.written):
+            numbers = range(len(values), len(values) + self.records_at_once)
+            added = [f"{partition} {number}{'!' if number % 97 == 5 else ''}".encode() for number in numbers]
+            self.out("produce", self.source, "--partition", str(partition), stdin=b"\n".join(added))
+            values.extend(added)
+        self.assertTrue(member.wait_for(lambda told: ExactlyOnce.handled(told) >= before + 200), member.lines[-3:])
+
+    def replace(self, index, with_signal):
+        expected = 0 if with_signal == signal.SIGTERM else -with_signal
+        self.assertEqual(self.members[index].finish(with_signal)[0], expected, self.members[index].lines[-3:])
+        self.ended.append(self.members[index])
+        self.members[index] = self.member(index)
+
+    def disturb(self):
+        killed, frozen, leaving = self.random.sample(range(3), 3)
+        self.work(killed)
+        self.replace(killed, signal.SIGKILL)
+        self.work(frozen)
+        self.members[frozen].process.send_signal(signal.SIGSTOP)
+        time.sleep(8)  # longer than its session
+        self.members[frozen].process.send_signal(signal.SIGCONT)
+        self.work(leaving)
+        self.replace(leaving, signal.SIGTERM)
+        self.work(leaving)
+        node = self.random.randint(1, 3)
+        self.cluster.act("kill", node)
+        self.cluster.act("restart", node)
+
+    def committed(self, topic):
+        return [record.value for record in self.kcat_records(topic)]
+
+    def check(self):
+        total = sum(map(len, self.written))
+        self.wait_until(lambda: len(self.committed(self.target)) + len(self.committed(self.letters)) >= total, "all processed")
+        for one in self.members:
+            self.assertEqual(one.finish(signal.SIGTERM)[0], 0, one.lines[-3:])
+        log = self.java_log(self.target, PARTITIONS, "--isolation-level", "read_committed")
+        for partition, values in enumerate(self.written):
+            self.assert_same([record.value for record in log[partition]],
+                             [value for value in values if not value.endswith(b"!")], f"partition {partition}")
+        bad = [value for values in self.written for value in values if value.endswith(b"!")]
+        self.assert_same(sorted(self.committed(self.letters)), sorted(bad), "dead letters")
+        uncommitted = self.kcat_records(self.target, "-X", "isolation.level=read_uncommitted")
+        aborted = len(uncommitted) - PARTITIONS - (total - len(bad))
+        calls = sum(ExactlyOnce.handled(one.lines) for one in self.members + self.ended)
+        print(f"{total} records, {len(bad)} letters, {calls} calls, {aborted} outputs aborted", flush=True)
+
+    def test_asynchronous_processors_are_killed_frozen_and_replaced_while_nodes_restart(self):
+        groups = {"classic": (*GROUP, "-X", "partition.assignment.strategy=cooperative-sticky")}
+        if self.version >= (4, 0):
+            groups["consumer"] = ("-X", "group.protocol=consumer")
+        for name, settings in groups.items():
+            with self.subTest(name):
+                self.begin(name, settings)
+                for _ in range(self.rounds):
+                    self.disturb()
+                self.check()
+
+
+class ExactlyOnceOnNodesLong(ExactlyOnceOnNodes):
+    """The long form, in `scripts/test --chaos`."""
+    rounds = 6
 
 
 if __name__ == "__main__":
