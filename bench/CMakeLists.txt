@@ -14,6 +14,10 @@ foreach(program waiting_handlers loop_cases)
   target_link_libraries(${program} PRIVATE asio_kafka::client)
 endforeach()
 
+add_executable(processor_cases EXCLUDE_FROM_ALL processor_cases.cpp)
+set_target_properties(processor_cases PROPERTIES CXX_EXTENSIONS OFF)
+target_link_libraries(processor_cases PRIVATE asio_kafka::client)
+
 # For bench/serdes, which compiles typed/avro_cpp.cpp itself.
 add_executable(own_serdes EXCLUDE_FROM_ALL typed/own_serdes.cpp)
 set_target_properties(own_serdes PROPERTIES CXX_EXTENSIONS OFF)
