@@ -151,6 +151,7 @@ if(KAFKA_BUILD_TESTS AND TARGET kafka-cli AND NOT WIN32 AND NOT CMAKE_CROSSCOMPI
   set_tests_properties(examples/avro_registry PROPERTIES LABELS fake TIMEOUT 120
     ENVIRONMENT KAFKA_EXAMPLE=$<TARGET_FILE:example_avro_registry>)
 endif()
+kafka_example(enrich_orders ASIO SERVICE Enrichment LIBS asio_kafka::registry)
 kafka_example(order_service ASIO SERVICE OrderService LIBS asio_kafka::registry)
 
 # The tutorial.

@@ -679,6 +679,37 @@ class SecuredTutorialService(TutorialService):
         self.assertEqual(json.loads(invoice), {"text": "invoice for apples"})
 
 
+class Enrichment(ServiceTest):
+    topic = "orders"
+    cluster_options = ("--registry",)
+
+    def test_each_order_gets_one_verdict_or_one_letter_although_the_service_is_killed(self):
+        for topic in ("customers", "verdicts", "orders-dlt"):
+            self.cli("topics", "create", topic)
+        self.cli("produce", "customers", "-q", "-K", ":", stdin="ann:NO\nbob:PT\nann:SE\n")
+        schema = Path(self.folder, "order.avsc")
+        schema.write_text(json.dumps({"type": "record", "name": "Order", "fields": [
+            {"name": "customer", "type": "string"}, {"name": "total", "type": "double"}]}))
+        customers = ["nobody", *["ann", "bob"] * 2500]
+        lines = (f"{number}|" + json.dumps({"customer": name, "total": 1.5}) for number, name in enumerate(customers))
+        self.cli("produce", "orders", "-q", "-K", "|", "--registry", self.url, "--schema-file", schema, "--register",
+                 stdin="\n".join(lines))
+
+        def verdicts(*options):
+            return self.cli("consume", "verdicts", "-q", "--registry", self.url, "-f", "%k %s\\n", *options).splitlines()
+
+        killed = self.launch(SERVICE, self.brokers, self.url)
+        verdicts("-n", "1")
+        killed.kill()
+        killed.wait(PATIENCE)
+        service = self.launch(SERVICE, self.brokers, self.url)
+        verdicts("-n", "5000")
+        self.end(service)
+        found = sorted((int(key), json.loads(value)["country"]) for key, value in (line.split(" ", 1) for line in verdicts("-e")))
+        self.assertEqual(found, [(number, "SE" if number % 2 else "PT") for number in range(1, 5001)])
+        self.assertEqual(self.cli("consume", "orders-dlt", "-q", "-e", "-f", "%k"), "0")
+
+
 class OrderService(ServiceTest):
     """Orders are written by kafka-cli, with a schema that has more fields than the service's struct."""
 
