@@ -87,6 +87,19 @@ TEST_CASE_METHOD(with_registry, "the fake registry rejects what it lacks or cann
   CHECK(schemas.list_subjects() == std::vector<std::string>{"s"});
 }
 
+TEST_CASE_METHOD(with_registry, "a URL of the fake registry may name a context") {
+  cluster.register_schema("s", R"("int")");
+  registry::client inside({.url = cluster.registry_url() + "/contexts/.test"});
+  inside.register_schema("base", {.text = order("")});
+  const registry::schema_ptr added =
+      inside.register_schema("s", {.text = R"(["shop.Order"])", .references = {{"shop.Order", "base", 1}}});
+  CHECK((added->id == 2 && added->version == 1));
+  CHECK(inside.by_id({1})->schema.text == order(""));
+  CHECK(inside.by_id({2})->dependencies.at(0).schema.text == order(""));
+  CHECK(inside.list_subjects() == std::vector<std::string>{":.test:base", ":.test:s"});
+  CHECK(schemas.by_subject("s")->schema.text == R"("int")");
+}
+
 TEST_CASE_METHOD(with_registry, "each compatibility level compares its own versions, in its own direction") {
   const std::string required = order(R"({"name":"n","type":"int"})");
   const std::string defaulted = order(R"({"name":"n","type":"int","default":0})");

@@ -66,6 +66,23 @@ std::string json_of(const schema_store::version& one) {
                                    std::to_string(one.number) + R"(,"id":)" + std::to_string(one.schema().id));
 }
 
+/// Removes `/contexts/.NAME` from a path, and puts its subjects into that context instead. Returns the beginning of
+/// such subjects, `:.NAME:`. Empty for the default context.
+std::string take_context(std::vector<std::string>& path, std::string& queried_subject) {
+  if (path.size() < 3 || path[0] != "contexts") return {};
+  const std::string name(trimmed(path[1], ".:"));
+  path.erase(path.begin(), path.begin() + 2);
+  if (name.empty()) return {};
+  std::string prefix = ":." + name + ':';
+  const auto qualify = [&prefix](std::string& subject) {
+    if (!subject.starts_with(":.")) subject.insert(0, prefix);
+  };
+  qualify(queried_subject);
+  if (path.size() > 1 && (path[0] == "subjects" || path[0] == "config")) qualify(path[1]);
+  if (path.size() > 2 && path[0] == "compatibility") qualify(path[2]);
+  return prefix;
+}
+
 std::string body_for(const fake_registry_request& request, schema_store& store) {
   const std::size_t mark = std::min(request.target.find('?'), request.target.size());
   std::vector<std::string> path = words_of(request.target.substr(0, mark), "/");
@@ -76,6 +93,7 @@ std::string body_for(const fake_registry_request& request, schema_store& store) 
     const std::size_t equals = each.find('=');
     query[each.substr(0, equals)] = percent_decoded(each.substr(equals + 1)).view();
   }
+  const std::string context = take_context(path, query["subject"]);
   const auto is = [&](std::string_view method, std::initializer_list<std::string_view> pattern) {
     const auto fits = [](std::string_view wanted, std::string_view given) { return wanted == "*" || wanted == given; };
     return request.method == method && std::ranges::equal(pattern, path, fits);
@@ -87,13 +105,25 @@ std::string body_for(const fake_registry_request& request, schema_store& store) 
     const auto [schema, subject] = store.by_id(path[2], query["subject"]);
     return json_of(*schema, subject.empty() ? "" : R"(,"subject":)" + json_text(subject));
   }
+  if (is("GET", {"schemas", "ids", "*", "versions"})) {
+    const stored_schema& schema = *store.by_id(path[2], query["subject"]).first;
+    return json_list(store.versions_with(schema), [](const schema_store::version& each) {
+      return R"({"subject":)" + json_text(each.of->name) + R"(,"version":)" + std::to_string(each.number) + '}';
+    });
+  }
   if (is("GET", {"schemas", "guids", "*"})) return json_of(*store.by_guid(path[2]).begin()->second);
   if (is("GET", {"schemas", "guids", "*", "ids"})) {
     return json_list(store.by_guid(path[2]), [](const auto& each) {
       return R"({"context":)" + json_text(each.first) + R"(,"id":)" + std::to_string(each.second->id) + '}';
     });
   }
-  if (is("GET", {"subjects"})) return json_list(store.subjects(), [](const auto& one) { return json_text(one.first); });
+  if (is("GET", {"subjects"})) {
+    std::vector<std::string> names;
+    for (const auto& [name, ignored] : store.subjects()) {
+      if (name.starts_with(context)) names.push_back(name);
+    }
+    return json_list(names, json_text);
+  }
   if (is("GET", {"subjects", "*", "versions"})) {
     std::size_t number = 0;
     return json_list(store.subject_named(path[1]).versions, [&](const auto&) { return std::to_string(++number); });
@@ -107,7 +137,7 @@ std::string body_for(const fake_registry_request& request, schema_store& store) 
     const std::string why = store.conflict(path[2], schema_in(request.body), path.size() == 5 ? path[4] : "");
     return why.empty() ? R"({"is_compatible":true})" : R"({"is_compatible":false,"messages":[)" + json_text(why) + "]}";
   }
-  const std::string subject = path.size() == 2 ? path[1] : "";
+  const std::string subject = path.size() == 2 ? path[1] : context;
   if (is("GET", {"config"}) || is("GET", {"config", "*"}))
     return R"({"compatibilityLevel":)" + json_text(store.level_of(subject, is_set("defaultToGlobal"))) + '}';
   if (!is("PUT", {"config"}) && !is("PUT", {"config", "*"}))

@@ -150,6 +150,16 @@ std::pair<const stored_schema*, std::string> schema_store::by_id(std::string_vie
   return {out, qualified(name)};
 }
 
+std::vector<schema_store::version> schema_store::versions_with(const stored_schema& schema) const {
+  std::vector<version> out;
+  for (const auto& [name, each] : subjects_) {
+    for (std::size_t at = 0; at < each.versions.size(); ++at) {
+      if (each.versions[at] == &schema) out.push_back({&each, at + 1});
+    }
+  }
+  return out;
+}
+
 std::map<std::string, const stored_schema*> schema_store::by_guid(const std::string& guid) const {
   std::map<std::string, const stored_schema*> out;
   for (const auto& [name, place] : contexts_) {
@@ -169,7 +179,9 @@ void schema_store::set_level(std::string_view name, std::string_view level) {
 
 const std::string& schema_store::level_of(std::string_view name, bool inherits) const {
   if (const auto own = levels_.find(qualified(name)); own != levels_.end()) return own->second;
-  if (inherits) return levels_.at("");
+  const std::string whole_context = qualified("", context_of(name));
+  if (inherits || qualified(name) == whole_context)
+    return levels_.at(levels_.contains(whole_context) ? whole_context : "");
   throw registry_error(40408, "Subject '" + std::string(name) + "' has no compatibility level of its own");
 }
 

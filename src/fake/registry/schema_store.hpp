@@ -72,10 +72,12 @@ class schema_store {
   [[nodiscard]] version version_of(std::string_view name, std::string_view number) const;
   /// Prefers the context in which the subject `name` has the id. Also returns the subject's name in the chosen context.
   [[nodiscard]] std::pair<const stored_schema*, std::string> by_id(std::string_view id, std::string_view name) const;
+  /// The versions of all subjects that have this schema, in its own context.
+  [[nodiscard]] std::vector<version> versions_with(const stored_schema& schema) const;
   /// By the name of each context that has it. Never empty.
   [[nodiscard]] std::map<std::string, const stored_schema*> by_guid(const std::string& guid) const;
 
-  /// An empty name stands for the level of all subjects without their own.
+  /// An empty name stands for the level of all subjects without their own, and `:.CONTEXT:` for those in a context.
   void set_level(std::string_view name, std::string_view level);
   [[nodiscard]] const std::string& level_of(std::string_view name, bool inherits) const;
 
