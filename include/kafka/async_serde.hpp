@@ -176,8 +176,7 @@ class async_avro_serde : public basic_async_serde<T> {
  public:
   /// Does not connect. `schemas` must outlive this object.
   explicit async_avro_serde(async_client& schemas KAFKA_BORROWED, const serde_config& settings = {})
-      : basic_async_serde<T>(schemas, settings,
-                             kafka::client::avro_format(kafka::client::described::describe<T>, settings)) {}
+      : basic_async_serde<T>(schemas, settings, kafka::client::described::avro_format_of<T>(settings)) {}
 };
 
 /// The asynchronous version of json_serde, with the operations of basic_async_serde.

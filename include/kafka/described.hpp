@@ -9,6 +9,7 @@
 
 #include <array>
 #include <boost/current_function.hpp>
+#include <boost/describe/bases.hpp>
 #include <boost/describe/class.hpp>
 #include <boost/describe/enum.hpp>
 #include <boost/describe/enumerators.hpp>
@@ -71,6 +72,31 @@ const char* signature_with() {
 
 template <class T>
 void describe(type_shape& out);
+
+template <class T>
+concept has_schema_names = requires { schema_names_of(std::type_identity<T>()); };
+template <class T>
+concept carries_avro_schema = requires { avro_schema_of(std::type_identity<T>()); };
+
+/// Those of a derived struct come before those of its bases.
+template <class T>
+void add_member_names(std::vector<registry::schema_names::member>& out) {
+  if constexpr (has_schema_names<T>) {
+    const registry::schema_names given = schema_names_of(std::type_identity<T>());
+    out.insert(out.end(), given.members.begin(), given.members.end());
+  }
+  if constexpr (std::is_class_v<T>) {
+    using bases = boost::describe::describe_bases<T, boost::describe::mod_any_access>;
+    boost::mp11::mp_for_each<bases>([&out]<class Base>(Base) { add_member_names<typename Base::type>(out); });
+  }
+}
+
+template <class T>
+void describe_named(type_shape& out) {
+  out.name = signature_with<T>();
+  if constexpr (has_schema_names<T>) out.given_names.type = schema_names_of(std::type_identity<T>()).type;
+  add_member_names<T>(out.given_names.members);
+}
 
 template <class T, template <class...> class List, class... Member>
 void describe_record(type_shape& out, List<Member...> /*members*/) {
@@ -211,7 +237,7 @@ void describe(type_shape& out) {
   out.size = sizeof(T);
   out.is_signed = !std::is_unsigned_v<T>;
   if constexpr (time_unit<T> || instant<T>) out.tick = std::ratio_divide<typename T::period, std::nano>::num;
-  if constexpr (is == kind::record || is == kind::enumeration) out.name = signature_with<T>();
+  if constexpr (is == kind::record || is == kind::enumeration) describe_named<T>(out);
   if constexpr (is == kind::record) describe_record<T>(out, members_of<T>());
   if constexpr (is == kind::enumeration) {
     out.is_signed = std::is_signed_v<std::underlying_type_t<T>>;
@@ -221,6 +247,14 @@ void describe(type_shape& out) {
   if constexpr (is == kind::map) describe_map<T>(out);
   if constexpr (is == kind::choice && nullable<T>) describe_nullable<T>(out);
   if constexpr (is == kind::choice && !nullable<T>) describe_variant(out, std::type_identity<T>());
+}
+
+/// Not a part of `describe`, which must be the same in a file that knows T only as a member of another type.
+template <class T>
+serde_format avro_format_of(const registry::serde_config& settings) {
+  std::optional<registry::carried_schema> carried;
+  if constexpr (carries_avro_schema<T>) carried = avro_schema_of(std::type_identity<T>());
+  return avro_format(describe<T>, settings, carried);
 }
 
 }  // namespace kafka::client::described

@@ -44,6 +44,29 @@ struct serde_reference {
   std::string subject = {};
 };
 
+/// What a described struct or enum is called in schemas, where C++ cannot say it. avro_serde and json_serde look for
+/// `schema_names schema_names_of(std::type_identity<T>)` in the namespace of each such type.
+struct schema_names {
+  struct member {
+    std::string in_cpp = {};
+    std::string in_schema = {};
+  };
+
+  /// The full name in Avro, and the title in JSON Schema. Empty: it follows from the C++ name.
+  std::string type = {};
+  /// Members or enumerators, as in `{"timestamp", "@timestamp"}`. Those of a base also apply to a derived struct.
+  std::vector<member> members = {};
+};
+
+/// The schema that avro_serde<T> uses if serde_config::schema is empty. It looks for
+/// `carried_schema avro_schema_of(std::type_identity<T>)` in the namespace of T, as `kafka-cli schemas show --cpp`
+/// writes it. If T is a struct and the schema is not a record, the only member of T is the value.
+struct carried_schema {
+  registry::schema schema = {};
+  /// As in registered_schema. The versions of references are looked up by their texts.
+  std::vector<resolved_reference> dependencies = {};
+};
+
 /// To serialize, a serde needs a subject, and the id of a schema in it. By default, it looks up its own schema; see
 /// `auto_register` and `use_latest`. deserialize uses the subject only to choose among schema contexts, as
 /// client::by_id_in does. If the settings are wrong, each call that needs them fails with invalid_config.
@@ -57,8 +80,9 @@ struct serde_config {
   subject_naming naming = subject_naming::topic;
   /// Whether to write with the version that is the subject's latest at the first serialize. Not with `auto_register`.
   bool use_latest = false;
-  /// The application's own Avro or JSON schema, which supplies defaults, aliases and scales. Empty: it follows from the
-  /// type, and only optional members have defaults. Protobuf messages have their own.
+  /// The application's own Avro or JSON schema, which supplies defaults, aliases and scales. Empty: the type's
+  /// carried_schema, or else one that follows from the type, in which only optional members have defaults. Protobuf
+  /// messages have their own.
   std::string schema = {};
   /// Each comes after those that it uses.
   std::vector<serde_reference> references = {};

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -51,6 +52,8 @@ struct type_shape {
     std::int64_t value = 0;
     /// Set by the library.
     const type_shape* shape = nullptr;
+    /// Set by the library: `class` for `class_`, which the part matches if nothing has its exact name. May be empty.
+    std::string_view keyword = {};
   };
 
   kind is = kind::null;
@@ -62,6 +65,8 @@ struct type_shape {
   /// Of a record or enum: a signature that contains its name, from which the library makes `space.Name`.
   std::string name = {};
   std::vector<part> parts = {};
+  /// Of a record or enum. The library applies these to `name` and `parts`.
+  registry::schema_names given_names = {};
 
   /// Resizes a vector and returns its data, constructs an alternative and returns it, or clears a map. Null for
   /// std::vector<bool>.
@@ -78,7 +83,8 @@ struct type_shape {
   std::size_t leaf_bytes = 0;
 };
 
-[[nodiscard]] serde_format avro_format(type_shape::describer type, const registry::serde_config& settings);
+[[nodiscard]] serde_format avro_format(type_shape::describer type, const registry::serde_config& settings,
+                                       const std::optional<registry::carried_schema>& carried);
 [[nodiscard]] serde_format json_format(type_shape::describer type, const registry::serde_config& settings);
 
 }  // namespace kafka::client

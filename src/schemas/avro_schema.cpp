@@ -6,6 +6,8 @@
 #include <set>
 #include <utility>
 
+#include <kafka/registry.hpp>
+
 #include "schemas/avro_unions.hpp"
 #include "schemas/exact_number.hpp"
 #include "schemas/json_scalars.hpp"
@@ -96,6 +98,37 @@ void set_logical_type(const json_value& json, avro_type& type) {
     type.means = avro_logic::uuid;
 }
 
+void set_connect_time(const json_value& json, avro_type& type) {
+  struct connect_time {
+    std::string_view name;
+    avro_kind base;
+    avro_logic means;
+    std::int64_t tick;
+  };
+  constexpr std::int64_t day = 86'400'000'000'000;
+  constexpr std::int64_t millisecond = 1'000'000;
+  constexpr connect_time times[] = {
+      {"org.apache.kafka.connect.data.Date", avro_kind::int32, avro_logic::date, day},
+      {"org.apache.kafka.connect.data.Time", avro_kind::int32, avro_logic::time, millisecond},
+      {"org.apache.kafka.connect.data.Timestamp", avro_kind::int64, avro_logic::timestamp, millisecond},
+      {"io.debezium.time.Date", avro_kind::int32, avro_logic::date, day},
+      {"io.debezium.time.Time", avro_kind::int32, avro_logic::time, millisecond},
+      {"io.debezium.time.MicroTime", avro_kind::int64, avro_logic::time, 1000},
+      {"io.debezium.time.NanoTime", avro_kind::int64, avro_logic::time, 1},
+      {"io.debezium.time.MicroDuration", avro_kind::int64, avro_logic::time, 1000},
+      {"io.debezium.time.NanoDuration", avro_kind::int64, avro_logic::time, 1},
+      {"io.debezium.time.Timestamp", avro_kind::int64, avro_logic::timestamp, millisecond},
+      {"io.debezium.time.MicroTimestamp", avro_kind::int64, avro_logic::timestamp, 1000},
+      {"io.debezium.time.NanoTimestamp", avro_kind::int64, avro_logic::timestamp, 1},
+      {"io.debezium.time.ZonedTimestamp", avro_kind::string, avro_logic::timestamp, 0}};
+  const std::string_view name = json.text_of("connect.name");
+  for (const connect_time& each : times) {
+    if (each.name != name || each.base != type.is) continue;
+    type.connect_means = each.means;
+    type.connect_tick = each.tick;
+  }
+}
+
 void add_index(avro_type& to, const std::string& name) {
   if (!to.indexes.emplace(name, to.indexes.size()).second) reject_schema(to.name + " has \"" + name + "\" twice");
 }
@@ -110,6 +143,11 @@ const avro_type& avro_schema::add(std::string text) {
   // Only now do recursive records have all their fields.
   for (std::size_t at = first; at < types_.size(); ++at) choose_displays(types_[at]);
   return root;
+}
+
+const avro_type& avro_schema::add_with_references(const registry::registered_schema& source) {
+  for (const registry::resolved_reference& each : source.dependencies) add(each.schema.text);
+  return add(source.schema.text);
 }
 
 const avro_type& avro_schema::parse(const json_value& json, std::string_view space) {
@@ -146,6 +184,7 @@ const avro_type& avro_schema::parse(const json_value& json, std::string_view spa
   if (!primitive) return parse_name(type.text, space);
   avro_type& out = types_.emplace_back(avro_type{.is = *primitive, .name = type.text});
   set_logical_type(json, out);
+  if (out.means == avro_logic::none) set_connect_time(json, out);
   return out;
 }
 
@@ -181,7 +220,8 @@ avro_type& avro_schema::define(const json_value& json, avro_kind is, std::string
   if (name.empty()) reject_schema("a type has no name");
   if (name.find('.') == std::string::npos && !space.empty()) name = std::string(space) + '.' + name;
   if (name.size() > name_max) reject_schema("a name has more than " + std::to_string(name_max) + " characters");
-  avro_type& out = types_.emplace_back(avro_type{.is = is, .name = name, .aliases = aliases_in(json)});
+  avro_type& out =
+      types_.emplace_back(avro_type{.is = is, .name = name, .aliases = aliases_in(json), .doc = json.text_of("doc")});
   // A schema may repeat a definition of one of its references.
   auto& [known, document] = named_[name];
   if (known && document == documents_.size()) reject_schema("the type \"" + name + "\" is defined twice");
@@ -195,8 +235,10 @@ void avro_schema::parse_fields(const json_value& json, avro_type& record) {
   const std::size_t dot = record.name.rfind('.');
   const std::string_view space = std::string_view(record.name).substr(0, dot == std::string::npos ? 0 : dot);
   for (const json_value& each : required_list(json, "fields")) {
-    avro_type::field field{
-        .name = required(each, "name").text, .default_value = each.find("default"), .aliases = aliases_in(each)};
+    avro_type::field field{.name = required(each, "name").text,
+                           .default_value = each.find("default"),
+                           .aliases = aliases_in(each),
+                           .doc = each.text_of("doc")};
     add_index(record, field.name);
     append_json_string(field.json_name, field.name);
     field.json_name += ':';

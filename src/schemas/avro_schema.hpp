@@ -12,6 +12,10 @@
 
 #include "schemas/json_value.hpp"
 
+namespace kafka::registry {
+struct registered_schema;
+}
+
 namespace kafka::schemas {
 
 /// A decimal with a larger precision is treated as bytes.
@@ -52,6 +56,7 @@ struct avro_type {
     const avro_type* type = nullptr;
     const json_value* default_value = nullptr;
     std::vector<std::string> aliases = {};
+    std::string_view doc = {};
   };
   struct branch {
     const avro_type* type = nullptr;
@@ -64,7 +69,7 @@ struct avro_type {
   std::string name = {};
   std::vector<field> fields = {};
   std::vector<std::string> symbols = {};
-  /// The index of each field or symbol.
+  /// The index of each field, symbol or branch.
   std::map<std::string, std::size_t, std::less<>> indexes = {};
   std::vector<branch> branches = {};
   /// Of an array or map.
@@ -81,6 +86,13 @@ struct avro_type {
   std::vector<std::string> aliases = {};
   /// Of an enum: what an unknown symbol is read as. May be empty.
   std::string default_symbol = {};
+  /// Of a named type.
+  std::string_view doc = {};
+  /// What the `connect.name` of Kafka Connect or Debezium says about a type without a logical type. It only matters
+  /// for members that hold times, because other clients see a plain number or string.
+  logic connect_means = logic::none;
+  /// The unit of that time in nanoseconds. 0 for a string in ISO 8601.
+  std::int64_t connect_tick = 0;
 };
 
 /// The types of an Avro schema and its references.
@@ -93,6 +105,8 @@ class avro_schema {
   /// Parses a schema, which may use the named types of those added before. The result lives as long as this object.
   /// Throws schema_error.
   const avro_type& add(std::string text);
+  /// Adds a schema after its dependencies.
+  const avro_type& add_with_references(const registry::registered_schema& source);
   /// The first type that the last schema defines. Empty if it defines none.
   [[nodiscard]] const std::string& first_definition() const noexcept { return first_definition_; }
   /// A type that some union has twice, which the specification forbids. Empty if there is none.

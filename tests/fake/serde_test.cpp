@@ -126,6 +126,29 @@ TEST_CASE_METHOD(serde_server, "auto_register does not change what a field's byt
   CHECK(write("c") == fresh);
 }
 
+TEST_CASE_METHOD(serde_server, "auto_register moves a record to another namespace only with an alias") {
+  const auto sale_named = [](const std::string& naming) {
+    return R"({"type":"record",)" + naming +
+           R"(,"fields":[{"name":"cents","type":"long"},{"name":"note","type":["null","string"]}]})";
+  };
+  cluster.register_schema("a-value", sale_named(R"("name":"com.example.sale")"));
+  client schemas(settings());
+  const auto write = [&](const std::string& own) {
+    return avro_serde<sale>(schemas, {.auto_register = true, .topic = "a", .schema = own}).serialize({});
+  };
+  CHECK_THROWS_WITH(write({}), Contains("invalid_config") && Contains("com.example.sale would become kafka.registry"));
+  CHECK(schemas.list_versions("a-value").size() == 1);
+  CHECK_NOTHROW(write(sale_named(R"("name":"shop.sale","aliases":["com.example.sale"])")));
+}
+
+TEST_CASE_METHOD(serde_server, "a JSON title counts for a single struct only if subjects are named after types") {
+  client schemas(settings());
+  const std::string value = framed(cluster.register_schema("r", R"({"title":"Refund"})", "JSON"), R"({"cents":3})");
+  CHECK(json_serde<sale>(schemas).deserialize(value, std::nullopt).cents == 3);
+  CHECK_THROWS_WITH(json_serde<sale>(schemas, {.naming = subject_naming::record}).deserialize(value, std::nullopt),
+                    Contains("incompatible_record") && Contains("Refund"));
+}
+
 TEST_CASE_METHOD(serde_server, "a union with the same type twice is not registered") {
   client schemas(settings());
   const avro_serde<std::variant<std::int16_t, std::int32_t>> numbers(schemas, {.auto_register = true, .topic = "n"});

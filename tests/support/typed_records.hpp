@@ -58,8 +58,7 @@ template <class T, registry::schema_type Type>
 class codec {
  public:
   explicit codec(const std::string& own = {}, bool validates = false)
-      : format_((Type == registry::schema_type::avro ? client::avro_format : client::json_format)(
-            client::described::describe<T>, {.schema = own, .validate = validates})) {
+      : format_(format_for({.schema = own, .validate = validates})) {
     client::throw_if_set(format_.failure);
   }
 
@@ -93,6 +92,10 @@ class codec {
   }
 
  private:
+  static client::serde_format format_for(const registry::serde_config& settings) {
+    if constexpr (Type == registry::schema_type::avro) return client::described::avro_format_of<T>(settings);
+    return client::json_format(client::described::describe<T>, settings);
+  }
   [[nodiscard]] registry::schema_ptr registered(const std::string& schema) const {
     return std::make_shared<registry::registered_schema>(
         registry::registered_schema{.id = 1, .schema = {Type, schema.empty() ? own_schema() : schema}});

@@ -10,7 +10,9 @@
 #include <kafka/types.hpp>
 
 #include "base/syntax/uuid_text.hpp"
+#include "base/text.hpp"
 #include "schemas/avro_binary.hpp"
+#include "schemas/avro_logical.hpp"
 #include "schemas/avro_writer.hpp"
 #include "schemas/typed/avro_plans.hpp"
 
@@ -39,6 +41,8 @@ struct avro_read_step {
   std::vector<part> parts = {};
   /// For each symbol of the payload's enum.
   std::vector<const type_shape::part*> enumerators = {};
+  /// The same if a string holds the enum.
+  std::vector<const std::string*> symbols = {};
   /// A default in Avro's encoding, or why the step fails.
   std::string text = {};
   std::size_t leaf = 0;
@@ -98,10 +102,20 @@ void skip(const avro_type& wire, avro_reading& from) {
   --from.depth;
 }
 
-void read_integer(const step& how, avro_reading& from, void* to) {
-  std::int64_t value = take_integer(*how.match.wire, from.in);
+void store_number(const step& how, std::int64_t value, void* to) {
   if (!how.units.apply(value)) reject_record("the member's unit cannot hold the time exactly");
   if (!store_integer(*how.match.shape, to, value)) reject_record("the number is out of the member's range");
+}
+
+void read_integer(const step& how, avro_reading& from, void* to) {
+  store_number(how, take_integer(*how.match.wire, from.in), to);
+}
+
+void read_zoned_timestamp(const step& how, avro_reading& from, void* to) {
+  const avro_type as = time_type_for(avro_logic::timestamp, how.match.shape->tick);
+  const std::optional<std::int64_t> value = parse_avro_time(as, take_blob(*how.match.wire, from));
+  if (!value) reject_record("the string is not a time that the member can hold exactly");
+  store_number(how, *value, to);
 }
 
 template <class Real>
@@ -125,11 +139,24 @@ KAFKA_FLATTEN void read_uuid(const step& how, avro_reading& from, void* to) {
     reject_record("the string is not a UUID");
 }
 
+/// For digits beyond 128 bits, which may still fit without the zeros at the end of their fraction.
+KAFKA_NEVER_INLINE decimal wide_decimal(const avro_type& type, std::string_view bytes) {
+  std::string text;
+  append_avro_bytes(text, type, bytes);
+  std::string_view shorter = text;
+  if (shorter.find('.') != std::string_view::npos) shorter = trimmed_back(trimmed_back(shorter, "0"), ".");
+  const std::optional<decimal> out = decimal::parse(shorter);
+  if (!out) reject_record("the decimal has more than 128 bits");
+  return *out;
+}
+
 KAFKA_FLATTEN void read_decimal(const step& how, avro_reading& from, void* to) {
   const avro_type& wire = *how.match.wire;
   const avro_type& own = *how.match.own;
-  std::string_view digits = take_blob(wire, from);
-  auto scale = static_cast<std::int32_t>(is_decimal(wire) ? wire.scale : own.scale);
+  const avro_type& rules = is_decimal(wire) ? wire : own;
+  const std::string_view bytes = take_blob(wire, from);
+  std::string_view digits = bytes;
+  auto scale = static_cast<std::int32_t>(rules.scale);
   if (wire.is_big_decimal) {
     avro_input both(digits);
     digits = both.take_bytes();
@@ -139,22 +166,36 @@ KAFKA_FLATTEN void read_decimal(const step& how, avro_reading& from, void* to) {
   if (digits.empty()) reject(client_errc::malformed_record, "a decimal has no digits");
   decimal value(static_cast<signed char>(digits[0]), scale);
   for (const char byte : digits.substr(1)) {
-    if (value.high >> 55 != value.high >> 63) reject_record("the decimal has more than 128 bits");
+    if (value.high >> 55 != value.high >> 63) {
+      value = wide_decimal(rules, bytes);
+      break;
+    }
     value.high = value.high << 8 | static_cast<std::int64_t>(value.low >> 56U);
     value.low = value.low << 8U | static_cast<unsigned char>(byte);
   }
-  if (const auto wanted = static_cast<std::int32_t>(own.scale); !own.is_big_decimal && scale != wanted) {
+  if (const auto wanted = static_cast<std::int32_t>(own.scale); !own.is_big_decimal && value.scale != wanted) {
     const std::optional<decimal> scaled = value.with_scale(wanted);
-    if (!scaled) reject_record("the reader's scale cannot hold the decimal exactly");
-    value = *scaled;
+    if (!scaled && value.scale > wanted) reject_record("the reader's scale cannot hold the decimal exactly");
+    value = scaled.value_or(value);
   }
   *static_cast<decimal*>(to) = value;
 }
 
+[[noreturn]] void reject_symbol(const step& how, std::size_t at) {
+  reject_record(how.match.own->name + " has no symbol " + how.match.wire->symbols[at]);
+}
+
 void read_enum(const step& how, avro_reading& from, void* to) {
   const std::size_t at = from.in.take_symbol(how.enumerators.size());
-  if (!how.enumerators[at]) reject_record(how.match.own->name + " has no symbol " + how.match.wire->symbols[at]);
+  if (!how.enumerators[at]) reject_symbol(how, at);
   store_integer(*how.match.shape, to, how.enumerators[at]->value);
+}
+
+void read_symbol(const step& how, avro_reading& from, void* to) {
+  const std::size_t at = from.in.take_symbol(how.symbols.size());
+  if (!how.symbols[at]) reject_symbol(how, at);
+  from.budget.charge(1, how.symbols[at]->size());
+  assign_text(*static_cast<std::string*>(to), *how.symbols[at]);
 }
 
 KAFKA_FLATTEN void read_record(const step& how, avro_reading& from, void* to) {
@@ -226,18 +267,24 @@ void fail(step& out, std::string why) {
   out.read = [](const step& how, avro_reading&, void*) { reject_record(how.text); };
 }
 
+/// The text is made only for a record that fails, because it names each branch of a union.
+void reject_other_type(const step& how, avro_reading& /*from*/, void* /*to*/) {
+  reject_record("expected " + name_of(*how.match.own) + ", but found " + name_of(*how.match.wire));
+}
+
 void compile_record(avro_steps<step>& steps, step& out, const avro_match& match) {
   const avro_type& wire = *match.wire;
   const avro_type& own = *match.own;
   for (const type_shape::part& each : match.shape->parts) {
-    if (!own.indexes.contains(each.name)) reject(client_errc::invalid_config, own.name + " has no field " + each.name);
+    if (!index_for(each, own)) reject(client_errc::invalid_config, own.name + " has no field " + each.name);
   }
   out.read = read_record;
   for (const avro_type::field& each : wire.fields) out.parts.push_back({nullptr, 0, each.name});
-  const std::vector<const avro_type::field*> sources = source_fields(wire, own);
+  const std::vector<const avro_type::field*> sources = source_fields(wire, own, match.names);
+  const std::vector<const type_shape::part*> members = parts_for(*match.shape, own);
   for (std::size_t at = 0; at < sources.size(); ++at) {
     const avro_type::field& field = own.fields[at];
-    const type_shape::part* const member = part_named(*match.shape, field.name);
+    const type_shape::part* const member = members[at];
     if (!member) continue;
     const auto step_from = [&](const avro_type* type) {
       return steps.step_for(match.inner(type, field.type, member->shape), own.name + '.' + field.name);
@@ -263,15 +310,36 @@ void compile_record(avro_steps<step>& steps, step& out, const avro_match& match)
   }
 }
 
-void compile_enum(step& out, const avro_match& match) {
+/// The index in the application's own enum as which a symbol of the payload is read.
+std::optional<std::size_t> own_symbol_for(const std::string& symbol, const avro_match& match) {
   const avro_type& own = *match.own;
-  for (const std::string& each : own.symbols) {
-    if (!part_named(*match.shape, each))
-      reject(client_errc::invalid_config, match.shape->name + " has no enumerator " + each);
+  const std::optional<std::size_t> same = index_like(symbol, *match.wire, own, match.names);
+  return same ? same : index_like(own.default_symbol, own, own, name_check::exact);
+}
+
+void compile_enum(step& out, const avro_match& match) {
+  const std::vector<const type_shape::part*> enumerators = parts_for(*match.shape, *match.own);
+  for (std::size_t at = 0; at < enumerators.size(); ++at) {
+    if (!enumerators[at])
+      reject(client_errc::invalid_config, match.shape->name + " has no enumerator " + match.own->symbols[at]);
   }
   out.read = read_enum;
-  for (const std::string& each : match.wire->symbols)
-    out.enumerators.push_back(part_named(*match.shape, own.indexes.contains(each) ? each : own.default_symbol));
+  for (const std::string& each : match.wire->symbols) {
+    const std::optional<std::size_t> at = own_symbol_for(each, match);
+    out.enumerators.push_back(at ? enumerators[*at] : nullptr);
+  }
+}
+
+void compile_enum_in_string(step& out, const avro_match& match) {
+  out.read = read_symbol;
+  for (const std::string& each : match.wire->symbols) {
+    if (match.own->is == avro_kind::string) {
+      out.symbols.push_back(&each);
+      continue;
+    }
+    const std::optional<std::size_t> at = own_symbol_for(each, match);
+    out.symbols.push_back(at ? &match.own->symbols[*at] : nullptr);
+  }
 }
 
 /// For types without unions, which fit each other.
@@ -304,6 +372,7 @@ void compile_leaf(avro_steps<step>& steps, step& out, const avro_match& match) {
     case shape_kind::string:
     case shape_kind::bytes:
     case shape_kind::fixed:
+      if (wire == avro_kind::enumeration) return compile_enum_in_string(out, match);
       out.read = read_bytes;
       out.quick = wire == avro_kind::string && shape.is == shape_kind::string ? string : none;
       return;
@@ -317,6 +386,11 @@ void compile_leaf(avro_steps<step>& steps, step& out, const avro_match& match) {
       out.parts = {{steps.step_for(match.inner(match.wire->items, match.own->items, shape.parts[0].shape))}};
       return;
     default:
+      if (wire == avro_kind::string || wire == avro_kind::bytes) {
+        out.read = read_zoned_timestamp;
+        out.units = unit_change(tick_of(time_type_for(avro_logic::timestamp, shape.tick)), shape.tick);
+        return;
+      }
       out.read = read_integer;
       out.units = unit_change(match.wire_tick(), match.member_tick());
       if (shape.is_signed && !out.units.changes() && shape.size == (wire == avro_kind::int32 ? 4 : 8))
@@ -327,20 +401,26 @@ void compile_leaf(avro_steps<step>& steps, step& out, const avro_match& match) {
 void compile(avro_steps<step>& steps, step& out, const avro_match& match) {
   out.match = match;
   const name_check names = match.names_in_branches();
-  const std::vector<const avro_type*> of_leaves = branches_of_leaves(*match.shape, *match.own);
+  const leaf_pairs& pairs = steps.pairs_for(match);
   if (match.wire->is == avro_kind::choice) {
     out.read = read_branch;
     for (const avro_type::branch& each : match.wire->branches) {
-      step* const other = is_outranked(*each.type, *match.wire, *match.own, names) ? &steps.add() : nullptr;
-      if (other) fail(*other, "expected " + name_of(*match.own) + ", but found " + name_of(*each.type));
-      out.parts.push_back({other ? other : steps.step_for({each.type, match.own, match.shape, names})});
+      const avro_match inner{each.type, match.own, match.shape, names};
+      if (is_outranked(*each.type, *match.wire, *match.own, names)) {
+        out.parts.push_back({&(steps.add() = {.read = reject_other_type, .match = inner})});
+      } else {
+        out.parts.push_back({steps.step_for(inner)});
+      }
     }
     return;
   }
   const std::optional<std::size_t> branch = branch_for(*match.wire, *match.own, names, avro_direction::reading);
-  if (!branch) return fail(out, "expected " + name_of(*match.own) + ", but found " + name_of(*match.wire));
-  const avro_type* const own = branches_of(*match.own)[*branch];
-  out.leaf = static_cast<std::size_t>(std::ranges::find(of_leaves, own) - of_leaves.begin());
+  if (!branch) {
+    out.read = reject_other_type;
+    return;
+  }
+  const avro_type* const own = branch_at(*match.own, *branch);
+  out.leaf = pairs.leaves.at(own);
   const avro_match chosen{match.wire, own, match.shape->leaves[out.leaf], names};
   if (match.shape->is == shape_kind::choice) {
     out.read = read_leaf;

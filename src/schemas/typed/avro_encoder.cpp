@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -10,6 +11,7 @@
 
 #include "base/syntax/uuid_text.hpp"
 #include "schemas/avro_binary.hpp"
+#include "schemas/avro_logical.hpp"
 #include "schemas/avro_writer.hpp"
 #include "schemas/typed/avro_plans.hpp"
 
@@ -71,10 +73,23 @@ void put_blob(const avro_type& wire, avro_writing& to, std::string_view bytes) {
   wire.is == avro_kind::fixed || to.lacks_length ? to.out().put_fixed(bytes) : to.out().put_bytes(bytes);
 }
 
-void write_integer(const step& how, avro_writing& to, const void* from) {
-  const avro_type& wire = *how.match.wire;
+std::int64_t load_number(const step& how, const void* from) {
   std::int64_t value = load_integer(*how.match.shape, from);
   if (!how.units.apply(value)) reject_value("the schema's unit cannot hold the time exactly; round it first");
+  return value;
+}
+
+void write_zoned_timestamp(const step& how, avro_writing& to, const void* from) {
+  const avro_type as = time_type_for(avro_logic::timestamp, how.match.shape->tick);
+  char quoted[avro_time_length_max];
+  const char* const end = write_avro_time(quoted, as, load_number(how, from));
+  if (!end) reject_value("the year is not from 0 to 9999");
+  put_blob(*how.match.wire, to, std::string_view(quoted + 1, end - 1));
+}
+
+void write_integer(const step& how, avro_writing& to, const void* from) {
+  const avro_type& wire = *how.match.wire;
+  const std::int64_t value = load_number(how, from);
   if ((!how.match.shape->is_signed && value < 0) ||
       (wire.is == avro_kind::int32 && !std::in_range<std::int32_t>(value)))
     reject_value("the number is out of the range of the schema's " + wire.name);
@@ -96,15 +111,23 @@ void write_uuid(const step& /*how*/, avro_writing& to, const void* from) {
   append_up_to<uuid_text_length>(to.buffer, [&](char* at) { return write_uuid_text(at, load<uuid_bytes>(from)); });
 }
 
+/// For a decimal that has more than 128 bits with the schema's scale, or does not fit at all.
+void write_wide_decimal(const avro_type& wire, const avro_type& rules, avro_writing& to, const decimal& value) {
+  const std::optional<std::string> bytes = parse_avro_decimal(rules, value.str());
+  if (!bytes) {
+    reject_value("the decimal does not fit the precision " + std::to_string(rules.precision) + " and the scale " +
+                 std::to_string(rules.scale));
+  }
+  put_blob(wire, to, *bytes);
+}
+
 void write_decimal(const step& how, avro_writing& to, const void* from) {
   const avro_type& wire = *how.match.wire;
   const avro_type& rules = is_decimal(wire) ? wire : *how.match.own;
   std::optional<decimal> value = *static_cast<const decimal*>(from);
   if (!wire.is_big_decimal) value = value->with_scale(static_cast<std::int32_t>(rules.scale));
-  if (!value || (how.too_high && (value->high < 0 ? *value <= *how.too_low : *value >= *how.too_high))) {
-    reject_value("the decimal does not fit the precision " + std::to_string(rules.precision) + " and the scale " +
-                 std::to_string(rules.scale));
-  }
+  if (!value || (how.too_high && (value->high < 0 ? *value <= *how.too_low : *value >= *how.too_high)))
+    return write_wide_decimal(wire, rules, to, *static_cast<const decimal*>(from));
   // Two's complement, with the highest byte first, and without bytes that only repeat the sign.
   char bytes[16];
   char* first = std::end(bytes);
@@ -130,6 +153,13 @@ void write_enum(const step& how, avro_writing& to, const void* from) {
     if (enumerator == value) return to.out().put_count(symbol);
   }
   reject_value(how.match.wire->name + " has no symbol for the value");
+}
+
+void write_symbol(const step& how, avro_writing& to, const void* from) {
+  const avro_type& wire = *how.match.wire;
+  const auto found = wire.indexes.find(*static_cast<const std::string*>(from));
+  if (found == wire.indexes.end()) reject_value(wire.name + " has no symbol for the value");
+  to.out().put_count(found->second);
 }
 
 KAFKA_FLATTEN void write_record(const step& how, avro_writing& to, const void* from) {
@@ -172,16 +202,20 @@ KAFKA_FLATTEN void write_leaf(const step& how, avro_writing& to, const void* fro
 
 void compile_record(avro_steps<step>& steps, step& out, const avro_match& match) {
   const avro_type& wire = *match.wire;
-  const std::vector<const avro_type::field*> sources = source_fields(*match.own, wire);
+  const avro_type& own = *match.own;
+  const std::vector<const avro_type::field*> sources = source_fields(own, wire, match.names);
+  const std::vector<const type_shape::part*> members = parts_for(*match.shape, own);
+  const std::set<const avro_type::field*> written(sources.begin(), sources.end());
   for (const type_shape::part& each : match.shape->parts) {
-    if (std::ranges::none_of(sources, [&](auto field) { return field && field->name == each.name; }))
+    const std::optional<std::size_t> at = index_for(each, own);
+    if (!at || !written.contains(&own.fields[*at]))
       reject(client_errc::invalid_config, wire.name + " has no field " + each.name + ", whose value would be lost");
   }
   out.write = write_record;
   for (std::size_t at = 0; at < sources.size(); ++at) {
     const avro_type::field& field = wire.fields[at];
     const std::string name = wire.name + '.' + field.name;
-    if (const type_shape::part* const member = sources[at] ? part_named(*match.shape, sources[at]->name) : nullptr) {
+    if (const type_shape::part* const member = sources[at] ? members[own.indexes.at(sources[at]->name)] : nullptr) {
       const avro_match inner = match.inner(field.type, sources[at]->type, member->shape);
       out.parts.push_back({steps.step_for(inner, name), member->value, member->name});
       continue;
@@ -191,6 +225,16 @@ void compile_record(avro_steps<step>& steps, step& out, const avro_match& match)
     missing.write = [](const step& how, avro_writing& to, const void*) { to.out().put_fixed(how.text); };
     append_avro_default(missing.text, field);
     out.parts.push_back({&missing});
+  }
+}
+
+void compile_enum(step& out, const avro_match& match) {
+  out.write = write_enum;
+  for (const type_shape::part& each : match.shape->parts) {
+    const std::optional<std::size_t> own = index_for(each, *match.own);
+    const std::optional<std::size_t> symbol =
+        own ? index_like(match.own->symbols[*own], *match.own, *match.wire, match.names) : index_for(each, *match.wire);
+    if (symbol) out.symbols.emplace_back(each.value, *symbol);
   }
 }
 
@@ -229,17 +273,12 @@ void compile_leaf(avro_steps<step>& steps, step& out, const avro_match& match) {
     case shape_kind::string:
     case shape_kind::bytes:
     case shape_kind::fixed:
-      out.write = write_bytes;
+      out.write = wire.is == avro_kind::enumeration ? write_symbol : write_bytes;
       if (shape.is == shape_kind::string && wire.is == avro_kind::string && wire.means == avro_logic::none)
         out.quick = string;
       return;
     case shape_kind::enumeration:
-      out.write = write_enum;
-      for (const type_shape::part& each : shape.parts) {
-        if (const auto found = wire.indexes.find(each.name); found != wire.indexes.end())
-          out.symbols.emplace_back(each.value, found->second);
-      }
-      return;
+      return compile_enum(out, match);
     case shape_kind::record:
       return compile_record(steps, out, match);
     case shape_kind::array:
@@ -248,6 +287,11 @@ void compile_leaf(avro_steps<step>& steps, step& out, const avro_match& match) {
       out.parts = {{steps.step_for(match.inner(wire.items, match.own->items, shape.parts[0].shape))}};
       return;
     default:
+      if (wire.is == avro_kind::string || wire.is == avro_kind::bytes) {
+        out.write = write_zoned_timestamp;
+        out.units = unit_change(shape.tick, tick_of(time_type_for(avro_logic::timestamp, shape.tick)));
+        return;
+      }
       out.write = write_integer;
       out.units = unit_change(match.member_tick(), match.wire_tick());
       if (!shape.is_signed || out.units.changes() || wire.means == avro_logic::time) return;
@@ -260,14 +304,14 @@ void compile(avro_steps<step>& steps, step& out, const avro_match& match) {
   out.write = write_leaf;
   const name_check names = match.names_in_branches();
   const bool has_union = match.wire->is == avro_kind::choice;
-  const std::vector<const avro_type*> of_leaves = branches_of_leaves(*match.shape, *match.own);
+  const std::vector<const avro_type*>& of_leaves = steps.pairs_for(match).branches;
   bool holds_any = false;
   for (std::size_t at = 0; at < of_leaves.size(); ++at) {
     step::part& part = out.parts.emplace_back(step::part{nullptr});
     const auto branch =
         of_leaves[at] ? branch_for(*of_leaves[at], *match.wire, names, avro_direction::writing) : std::nullopt;
     if (!branch || is_outranked(*of_leaves[at], *match.own, *match.wire, names)) continue;
-    const avro_match chosen{branches_of(*match.wire)[*branch], of_leaves[at], match.shape->leaves[at], names};
+    const avro_match chosen{branch_at(*match.wire, *branch), of_leaves[at], match.shape->leaves[at], names};
     if (changes_meaning(chosen)) continue;
     if (!has_union && match.shape->is != shape_kind::choice) {
       out.parts.clear();

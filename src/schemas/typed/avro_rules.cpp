@@ -6,11 +6,32 @@
 #include <set>
 #include <utility>
 
+#include "schemas/cpp_keywords.hpp"
+
 namespace kafka::schemas {
 namespace {
 
 avro_logic meaning_of(const avro_type& type) {
   return type.is_big_decimal ? avro_logic::decimal : type.means;
+}
+
+/// Whether `connect.name` makes the type a time of this kind. A timestamp that is a number has no zone in its database,
+/// so it may be taken as UTC or as local.
+bool is_connect_time(const avro_type& type, avro_logic wanted) {
+  if (wanted == avro_logic::local_timestamp && type.connect_tick != 0) wanted = avro_logic::timestamp;
+  return type.connect_means != avro_logic::none && type.connect_means == wanted;
+}
+
+/// A time of Kafka Connect counts as one only beside a logical time.
+avro_logic meaning_beside(const avro_type& type, const avro_type& other) {
+  if (type.connect_means == avro_logic::none || !is_time(other)) return meaning_of(type);
+  return is_connect_time(type, other.means) ? other.means : type.connect_means;
+}
+
+/// Whether the type either has this meaning, or says nothing about its meaning.
+bool may_mean(const avro_type& type, avro_logic wanted) {
+  if (type.connect_means != avro_logic::none) return is_connect_time(type, wanted);
+  return meaning_of(type) == avro_logic::none || meaning_of(type) == wanted;
 }
 
 bool is_integer(const avro_type& type) {
@@ -52,8 +73,8 @@ bool has_name(const avro_type& from, const avro_type& to, name_check names) {
 
 /// How well `to` takes the values of `from`; 0 if not at all. As in Java, the same type wins over a promotion.
 int rank_of(const avro_type& from, const avro_type& to, name_check names, avro_direction way) {
-  const avro_logic source = meaning_of(from);
-  const avro_logic target = meaning_of(to);
+  const avro_logic source = meaning_beside(from, to);
+  const avro_logic target = meaning_beside(to, from);
   const bool is_derived = names != name_check::exact;
   const bool is_same_kind = from.is == to.is && from.size == to.size;
   if (source != target) {
@@ -67,7 +88,10 @@ int rank_of(const avro_type& from, const avro_type& to, name_check names, avro_d
     const bool is_equal = source == target && from.scale == to.scale && from.is_big_decimal == to.is_big_decimal;
     return 2 + (has_full_name(from, to) ? 2 : 0) + (is_equal ? 1 : 0);
   }
-  if (source == target && source != avro_logic::none) return is_derived || is_time(to) ? 1 : 0;
+  if (source == target && source != avro_logic::none) return is_derived || is_time(from) || is_time(to) ? 1 : 0;
+  const avro_type& wire = way == avro_direction::reading ? from : to;
+  const avro_type& own = way == avro_direction::reading ? to : from;
+  if (is_derived && wire.is == avro_kind::enumeration) return own.is == avro_kind::string && source == target ? 1 : 0;
   if (is_text(from) && is_text(to)) return 1;
   if (way == avro_direction::writing && is_integer(from)) return is_integer(to) ? 1 : 0;
   return from.is >= avro_kind::int32 && from.is < to.is && to.is <= avro_kind::float64 ? 1 : 0;
@@ -107,8 +131,71 @@ int rank_of(const type_shape& shape, const avro_type& own) {
       if (own.is != (shape.is == shape_kind::record ? avro_kind::record : avro_kind::enumeration)) return 0;
       return shape.name == own.name ? INT_MAX : 1 + closeness_of(shape.name, own.name);
     default:
-      return rank_if(is_integer(own) && (!is_time(own) || own.means == logic_of(shape)), shape.tick == tick_of(own));
+      if (is_connect_time(own, logic_of(shape))) return 1;
+      return rank_if(is_integer(own) && may_mean(own, logic_of(shape)), shape.tick == tick_of(own));
   }
+}
+
+/// Pairs records and enums with the branches that have their full names, without comparing each with each. Returns the
+/// branches that are left.
+std::vector<const avro_type*> pair_equal_names(const type_shape& shape, const avro_type& own,
+                                               std::vector<const avro_type*>& branches) {
+  std::vector<const avro_type*> left = branches_of(own);
+  for (std::size_t at = 0; own.is == avro_kind::choice && at < branches.size(); ++at) {
+    const auto found = own.indexes.find(shape.leaves[at]->name);
+    if (found == own.indexes.end() || !left[found->second]) continue;
+    if (rank_of(*shape.leaves[at], *left[found->second]) == INT_MAX)
+      branches[at] = std::exchange(left[found->second], nullptr);
+  }
+  std::erase(left, nullptr);
+  return left;
+}
+
+/// Pairs the leaves that have no branch yet with those that are `left`, the best fit first.
+void pair_by_rank(const type_shape& shape, std::vector<const avro_type*>& left,
+                  std::vector<const avro_type*>& branches) {
+  struct pairing {
+    int rank;
+    std::size_t leaf;
+    const avro_type* branch;
+  };
+  std::vector<pairing> open;
+  for (std::size_t at = 0; at < branches.size(); ++at) {
+    if (branches[at]) continue;
+    for (const avro_type* const each : left) {
+      if (const int rank = rank_of(*shape.leaves[at], *each); rank > 0) open.push_back({rank, at, each});
+    }
+  }
+  while (!open.empty()) {
+    const pairing best = *std::ranges::max_element(open, {}, &pairing::rank);
+    const auto competes = [&](const pairing& each) { return each.leaf == best.leaf || each.branch == best.branch; };
+    const auto ties = [&](const pairing& each) { return competes(each) && each.rank == best.rank; };
+    if (is_record_or_enum(*best.branch) && std::ranges::count_if(open, ties) > 1)
+      reject(client_errc::invalid_config,
+             "the names do not say which alternative is the schema's " + best.branch->name + "; name the types alike");
+    branches[best.leaf] = best.branch;
+    left.erase(std::ranges::find(left, best.branch));
+    // A union that repeats a primitive type has the same branch twice.
+    const bool is_left = std::ranges::count(left, best.branch) > 0;
+    std::erase_if(open, [&](const pairing& each) { return is_left ? each.leaf == best.leaf : competes(each); });
+  }
+}
+
+/// A string that has no branch yet holds an enum that is `left`.
+void pair_strings_with_enums(const type_shape& shape, std::vector<const avro_type*>& left,
+                             std::vector<const avro_type*>& branches) {
+  for (std::size_t at = 0; at < branches.size(); ++at) {
+    if (branches[at] || shape.leaves[at]->is != shape_kind::string) continue;
+    const auto found = std::ranges::find(left, avro_kind::enumeration, &avro_type::is);
+    if (found == left.end()) return;
+    branches[at] = *found;
+    left.erase(found);
+  }
+}
+
+std::optional<std::size_t> index_of(std::string_view name, const avro_type& type) {
+  const auto found = type.indexes.find(name);
+  return found == type.indexes.end() ? std::nullopt : std::optional(found->second);
 }
 
 /// The branch of `to` that takes the values of `from` by the specification, which ignores logical types. May be null.
@@ -136,7 +223,7 @@ std::string unit_of(const avro_type& type) {
 
 name_check avro_match::names_in_branches() const {
   const auto has_several = [](const avro_type* type) {
-    return std::ranges::count_if(type->branches, [](auto each) { return each.type->is != avro_kind::null; }) > 1;
+    return type->is == avro_kind::choice && type->branches.size() - type->indexes.count("null") > 1;
   };
   return names == name_check::none && (has_several(wire) || has_several(own)) ? name_check::similar : names;
 }
@@ -150,6 +237,11 @@ std::vector<const avro_type*> branches_of(const avro_type& type) {
 
 std::optional<std::size_t> branch_for(const avro_type& from, const avro_type& to, name_check names,
                                       avro_direction way) {
+  // No other branch could fit better than the one with the same full name.
+  if (is_record_or_enum(from) && to.is == avro_kind::choice) {
+    const std::optional<std::size_t> named = index_of(from.name, to);
+    if (named && branch_at(to, *named)->is == from.is) return named;
+  }
   const std::vector<const avro_type*> branches = branches_of(to);
   const bool is_named = is_record_or_enum(from) || from.is == avro_kind::fixed;
   std::vector<std::pair<int, int>> ranks;
@@ -169,59 +261,56 @@ std::optional<std::size_t> branch_for(const avro_type& from, const avro_type& to
 bool is_outranked(const avro_type& one, const avro_type& from, const avro_type& to, name_check names) {
   if (names == name_check::exact || !is_record_or_enum(one)) return false;
   const auto target = branch_for(one, to, names, avro_direction::reading);
-  const auto back = target ? branch_for(*branches_of(to)[*target], from, names, avro_direction::reading) : std::nullopt;
-  return back && branches_of(from)[*back] != &one;
+  const auto back = target ? branch_for(*branch_at(to, *target), from, names, avro_direction::reading) : std::nullopt;
+  return back && branch_at(from, *back) != &one;
 }
 
-std::vector<const avro_type*> branches_of_leaves(const type_shape& shape, const avro_type& own) {
-  struct pairing {
-    int rank;
-    std::size_t leaf;
-    const avro_type* branch;
-  };
-  std::vector<const avro_type*> out(shape.leaves.size());
-  std::vector<const avro_type*> left = branches_of(own);
-  std::vector<pairing> open;
-  for (std::size_t at = 0; at < out.size(); ++at) {
-    for (const avro_type* const each : left) {
-      if (const int rank = rank_of(*shape.leaves[at], *each); rank > 0) open.push_back({rank, at, each});
-    }
-  }
-  while (!open.empty()) {
-    const pairing best = *std::ranges::max_element(open, {}, &pairing::rank);
-    const auto competes = [&](const pairing& each) { return each.leaf == best.leaf || each.branch == best.branch; };
-    const auto ties = [&](const pairing& each) { return competes(each) && each.rank == best.rank; };
-    if (is_record_or_enum(*best.branch) && std::ranges::count_if(open, ties) > 1)
-      reject(client_errc::invalid_config,
-             "the names do not say which alternative is the schema's " + best.branch->name + "; name the types alike");
-    out[best.leaf] = best.branch;
-    left.erase(std::ranges::find(left, best.branch));
-    // A union that repeats a primitive type has the same branch twice.
-    const bool is_left = std::ranges::count(left, best.branch) > 0;
-    std::erase_if(open, [&](const pairing& each) { return is_left ? each.leaf == best.leaf : competes(each); });
-  }
+leaf_pairs::leaf_pairs(const type_shape& shape, const avro_type& own) : branches(shape.leaves.size()) {
+  std::vector<const avro_type*> left = pair_equal_names(shape, own, branches);
+  pair_by_rank(shape, left, branches);
+  pair_strings_with_enums(shape, left, branches);
   if (!left.empty())
     reject(client_errc::invalid_config, "the " + name_of(shape) + " cannot hold the schema's " + name_of(*left[0]));
   // Nested choices may have several nulls.
-  const auto null = std::ranges::find_if(out, [](auto each) { return each && each->is == avro_kind::null; });
-  for (std::size_t at = 0; null != out.end() && at < out.size(); ++at) {
-    if (shape.leaves[at]->is == shape_kind::null) out[at] = *null;
+  const auto null = std::ranges::find_if(branches, [](auto each) { return each && each->is == avro_kind::null; });
+  for (std::size_t at = 0; at < branches.size(); ++at) {
+    if (null != branches.end() && shape.leaves[at]->is == shape_kind::null) branches[at] = *null;
+    leaves.emplace(branches[at], at);
+  }
+}
+
+std::optional<std::size_t> index_for(const type_shape::part& part, const avro_type& type) {
+  const std::optional<std::size_t> exact = index_of(part.name, type);
+  return exact || part.keyword.empty() ? exact : index_of(part.keyword, type);
+}
+
+std::vector<const type_shape::part*> parts_for(const type_shape& shape, const avro_type& own) {
+  std::vector<const type_shape::part*> out(own.indexes.size());
+  for (const type_shape::part& each : shape.parts) {
+    if (const std::optional<std::size_t> at = index_for(each, own)) out[*at] = &each;
   }
   return out;
 }
 
-std::vector<const avro_type::field*> source_fields(const avro_type& from, const avro_type& to) {
+std::optional<std::size_t> index_like(const std::string& name, const avro_type& of, const avro_type& in,
+                                      name_check names) {
+  const std::optional<std::size_t> exact = index_of(name, in);
+  if (exact || names == name_check::exact) return exact;
+  const std::string other = is_cpp_keyword(name) ? name + '_' : std::string(keyword_in(name));
+  return other.empty() || of.indexes.contains(other) ? std::nullopt : index_of(other, in);
+}
+
+std::vector<const avro_type::field*> source_fields(const avro_type& from, const avro_type& to, name_check names) {
   std::vector<const avro_type::field*> out(to.fields.size());
   std::vector<bool> is_taken(from.fields.size());
-  const auto take = [&](std::size_t at, const std::string& name) {
-    const auto found = from.indexes.find(name);
-    if (out[at] || found == from.indexes.end() || is_taken[found->second]) return;
-    is_taken[found->second] = true;
-    out[at] = &from.fields[found->second];
+  const auto take = [&](std::size_t at, std::optional<std::size_t> source) {
+    if (out[at] || !source || is_taken[*source]) return;
+    is_taken[*source] = true;
+    out[at] = &from.fields[*source];
   };
-  for (std::size_t at = 0; at < out.size(); ++at) take(at, to.fields[at].name);
+  for (std::size_t at = 0; at < out.size(); ++at) take(at, index_like(to.fields[at].name, to, from, names));
   for (std::size_t at = 0; at < out.size(); ++at) {
-    for (const std::string& alias : to.fields[at].aliases) take(at, alias);
+    for (const std::string& alias : to.fields[at].aliases) take(at, index_of(alias, from));
   }
   return out;
 }
@@ -231,8 +320,20 @@ bool changes_meaning(const avro_match& match) {
   const avro_type& own = *match.own;
   const avro_logic member = logic_of(*match.shape);
   if (member == avro_logic::decimal) return own.is_big_decimal && !is_decimal(wire);
-  if (member != avro_logic::none) return meaning_of(wire) != avro_logic::none && meaning_of(wire) != member;
+  if (member != avro_logic::none) return !may_mean(wire, member);
+  // Only a member that is a time converts between a timestamp as a number and one as a string.
+  if (is_text(wire) != is_text(own) && (is_integer(wire) || is_integer(own))) return true;
+  if (wire.connect_means != avro_logic::none && own.connect_means != avro_logic::none)
+    return wire.connect_means != own.connect_means;
   return is_decimal(wire) && is_decimal(own) && (wire.scale != own.scale || wire.is_big_decimal != own.is_big_decimal);
+}
+
+void check_same_namespace(const avro_type& earlier, const avro_type& later) {
+  if (short_name(earlier.name) != short_name(later.name) || has_full_name(earlier, later)) return;
+  reject(client_errc::invalid_config,
+         earlier.name + " would become " + later.name +
+             ", for which Java's readers have no class; set serde_config::schema to one that keeps the latest "
+             "version's name, or set use_latest");
 }
 
 void check_same_meanings(const avro_type& writer, const avro_type& reader) {
@@ -250,7 +351,7 @@ void check_same_meanings(const avro_type& writer, const avro_type& reader) {
                    "latest version's type, or set use_latest");
       }
       if (to->items) queue.emplace_back(from->items, to->items, place);
-      const std::vector<const avro_type::field*> sources = source_fields(*from, *to);
+      const std::vector<const avro_type::field*> sources = source_fields(*from, *to, name_check::exact);
       for (std::size_t at = 0; at < sources.size(); ++at) {
         if (sources[at])
           queue.emplace_back(sources[at]->type, to->fields[at].type, "field " + to->name + '.' + to->fields[at].name);

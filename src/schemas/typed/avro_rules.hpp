@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include "base/syntax/utf8.hpp"
@@ -48,7 +49,7 @@ struct avro_match {
   /// For a branch of `wire` or `own`.
   [[nodiscard]] name_check names_in_branches() const;
   /// The units of the time in the payload and in the member. 0 if there is none.
-  [[nodiscard]] std::int64_t wire_tick() const { return is_time(*wire) ? tick_of(*wire) : tick_of(*own); }
+  [[nodiscard]] std::int64_t wire_tick() const { return tick_of(*wire) != 0 ? tick_of(*wire) : tick_of(*own); }
   [[nodiscard]] std::int64_t member_tick() const { return shape->tick != 0 ? shape->tick : tick_of(*own); }
 };
 
@@ -56,6 +57,9 @@ enum class avro_direction : std::uint8_t { reading, writing };
 
 /// The branches of a union, or else the type alone.
 [[nodiscard]] std::vector<const avro_type*> branches_of(const avro_type& type);
+[[nodiscard]] inline const avro_type* branch_at(const avro_type& type, std::size_t index) {
+  return type.is == avro_kind::choice ? type.branches[index].type : &type;
+}
 /// The index of the branch of `to` that takes the values of `from`, which is no union. Throws invalid_config if
 /// its name fits several equally well.
 [[nodiscard]] std::optional<std::size_t> branch_for(const avro_type& from, const avro_type& to, name_check names,
@@ -63,16 +67,35 @@ enum class avro_direction : std::uint8_t { reading, writing };
 /// Whether the branch of `to` that would take `one`, a branch of `from`, is named more like another branch of `from`.
 /// Throws like branch_for.
 [[nodiscard]] bool is_outranked(const avro_type& one, const avro_type& from, const avro_type& to, name_check names);
-/// For each leaf of a shape, its branch in the application's own type, or null. Throws invalid_config if a branch gets
-/// no leaf, or if only the order could pair records or enums.
-[[nodiscard]] std::vector<const avro_type*> branches_of_leaves(const type_shape& shape, const avro_type& own);
+/// Pairs the leaves of a shape with the branches of the application's own type.
+struct leaf_pairs {
+  /// Throws invalid_config if a branch gets no leaf, or if only the order could pair records or enums.
+  leaf_pairs(const type_shape& shape, const avro_type& own);
+
+  /// For each leaf. May be null.
+  std::vector<const avro_type*> branches;
+  /// The first leaf of each branch.
+  std::map<const avro_type*, std::size_t> leaves;
+};
+/// The index of the field or symbol of `type` that a member or enumerator stands for.
+[[nodiscard]] std::optional<std::size_t> index_for(const type_shape::part& part, const avro_type& type);
+/// For each field or symbol of `own`, its member or enumerator, or null.
+[[nodiscard]] std::vector<const type_shape::part*> parts_for(const type_shape& shape, const avro_type& own);
+/// The index of the field or symbol of `in` that is called like `name`, one of `of`. In a schema that follows from a
+/// C++ type, a keyword has an underscore.
+[[nodiscard]] std::optional<std::size_t> index_like(const std::string& name, const avro_type& of, const avro_type& in,
+                                                    name_check names);
 /// For each field of `to`, the field of `from` that has its name or one of its aliases, or null.
-[[nodiscard]] std::vector<const avro_type::field*> source_fields(const avro_type& from, const avro_type& to);
+[[nodiscard]] std::vector<const avro_type::field*> source_fields(const avro_type& from, const avro_type& to,
+                                                                 name_check names);
 /// For types without a union, which branch_for has matched: whether the member would understand the payload wrongly.
 [[nodiscard]] bool changes_meaning(const avro_match& match);
 /// Throws invalid_config if a reader that ignores logical types, as Java's does, would get other values than were
 /// written.
 void check_same_meanings(const avro_type& writer, const avro_type& reader);
+/// Throws invalid_config if the whole value moves to another namespace without an alias. Registries allow that, but
+/// Java's readers find their class by the writer's full name.
+void check_same_namespace(const avro_type& earlier, const avro_type& later);
 /// For errors.
 [[nodiscard]] std::string name_of(const avro_type& type);
 
@@ -108,6 +131,10 @@ class avro_steps {
     return place->second;
   }
   Step& add() { return steps_.emplace_back(); }
+  /// Each branch of a union has a step, and all of them need the same pairs.
+  const leaf_pairs& pairs_for(const avro_match& match) {
+    return pairs_.try_emplace({match.shape, match.own}, *match.shape, *match.own).first->second;
+  }
 
   /// Calls `fill(step, match)` until no step is left, and returns the first.
   template <class Fill>
@@ -129,6 +156,7 @@ class avro_steps {
   std::map<std::tuple<const avro_type*, const avro_type*, const type_shape*, name_check>, Step*> known_;
   std::deque<std::tuple<Step*, avro_match, std::string>> queue_;
   std::string field_;
+  std::map<std::pair<const type_shape*, const avro_type*>, leaf_pairs> pairs_;
 };
 
 }  // namespace kafka::schemas

@@ -217,33 +217,46 @@ class json_decoder {
     reject_record("the " + name_of(*how.shape) + " cannot hold this value exactly");
   }
 
-  /// The index of the next member, or the number of members for one that the record lacks.
-  std::size_t take_member(const json_step& how, std::size_t expected) {
-    if (expected < how.parts.size() && in_.take(how.parts[expected].label)) return expected;
-    const auto found = std::ranges::find(how.parts, in_.take_name(&unescaped_), &json_step::part::name);
-    return static_cast<std::size_t>(found - how.parts.begin());
+  struct found_member {
+    /// The number of members for one that the record lacks.
+    std::size_t at;
+    bool is_keyword = false;
+  };
+
+  found_member take_member(const json_step& how, std::size_t expected) {
+    if (expected < how.parts.size() && in_.take(how.parts[expected].label)) return {expected};
+    const std::string_view name = in_.take_name(&unescaped_);
+    const auto found = std::ranges::find_if(how.parts, [name](const json_step::part& each) {
+      return each.name == name || (!each.keyword.empty() && each.keyword == name);
+    });
+    return {static_cast<std::size_t>(found - how.parts.begin()), found != how.parts.end() && found->name != name};
   }
 
   void read_record(const json_step& how, char* to) {
-    std::bitset<json_members_max> seen;
+    std::bitset<json_members_max> by_name;
+    std::bitset<json_members_max> by_keyword;
     std::size_t count = 0;
     std::size_t at = 0;
     for (bool has_more = in_.open(true); has_more; has_more = in_.next(true), ++at) {
-      if ((at = take_member(how, at)) == how.parts.size()) {
+      const found_member found = take_member(how, at);
+      at = found.at;
+      // If an object has both `class_` and `class`, the exact name counts.
+      if (at == how.parts.size() || (found.is_keyword && by_name[at])) {
         in_.skip_value(depth_);
         continue;
       }
       try {
+        std::bitset<json_members_max>& seen = found.is_keyword ? by_keyword : by_name;
         if (seen[at]) reject(client_errc::malformed_record, "the object has it twice");
+        if (!by_keyword[at]) ++count;
         seen[at] = true;
-        ++count;
         read(*how.parts[at].step, to + how.parts[at].offset);
       } catch (...) {
         rethrow_inside(how.parts[at].name);
       }
     }
     for (at = 0; count < how.parts.size() && at < how.parts.size(); ++at) {
-      if (!seen[at]) read_missing(how.parts[at], to);
+      if (!by_name[at] && !by_keyword[at]) read_missing(how.parts[at], to);
     }
   }
 
@@ -309,7 +322,7 @@ class json_decoder {
     std::size_t out = 0;
     bool fits = true;
     for (bool has_more = in_.open(true); fits && has_more; has_more = fits && in_.next(true)) {
-      const std::size_t at = take_member(how, how.parts.size());
+      const std::size_t at = take_member(how, how.parts.size()).at;
       const json_step* const member = at < how.parts.size() ? how.parts[at].step : nullptr;
       member ? void(seen[at] = true) : void(out += of_map + 1);
       in_.skip_spaces();

@@ -41,7 +41,7 @@ class json_encoder {
         return append_up_to<decimal_length_max>(
             out_, [&](char* at) { return write_decimal(at, *static_cast<const decimal*>(from)); });
       case shape_kind::enumeration:
-        return write_enum(shape, load_integer(shape, from));
+        return write_enum(how, load_integer(shape, from));
       case shape_kind::string:
         return write_string(*static_cast<const std::string*>(from));
       case shape_kind::uuid:
@@ -104,9 +104,10 @@ class json_encoder {
     out_.advance_to(end);
   }
 
-  void write_enum(const type_shape& shape, std::int64_t value) {
-    for (const type_shape::part& each : shape.parts) {
-      if (each.value == value) return write_string(each.name);
+  void write_enum(const json_step& how, std::int64_t value) {
+    const type_shape& shape = *how.shape;
+    for (std::size_t at = 0; at < shape.parts.size(); ++at) {
+      if (shape.parts[at].value == value) return write_string(how.symbols[at]);
     }
     reject_value(shape.name + " has no enumerator for the value");
   }
@@ -120,10 +121,14 @@ class json_encoder {
   }
 
   void write_members(const json_step& how, const void* from) {
+    using if_empty = json_step::if_empty;
     for (const json_step::part& each : how.parts) {
       const void* const member = static_cast<const char*>(from) + each.offset;
       try {
-        if (const void* leaf = member; each.omits_null && find_leaf(each.step->shape, leaf) == 0) continue;
+        if (const void* leaf = member; each.when_empty != if_empty::null && find_leaf(each.step->shape, leaf) == 0) {
+          if (each.when_empty == if_empty::omit) continue;
+          reject_value("the schema requires it, and allows no null");
+        }
         out_.append(each.label);
         write(*each.step, member);
         out_.push_back(',');

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The serde_format of JSON, and the JSON Schema that follows from a C++ type.
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -10,6 +11,7 @@
 
 #include <kafka/type_shape.hpp>
 
+#include "base/syntax/characters.hpp"
 #include "schemas/json_validator.hpp"
 #include "schemas/schema_error.hpp"
 #include "schemas/typed/json_plan.hpp"
@@ -18,6 +20,13 @@
 namespace kafka::schemas {
 namespace {
 
+/// A name that a `$ref` can have without escapes.
+std::string definition_name(std::string name) {
+  const auto needs_escape = [](char one) { return !is_alphanumeric(one, "._"); };
+  std::ranges::replace_if(name, needs_escape, '_');
+  return name;
+}
+
 /// The keywords of a schema, without braces. Records other than the root go to `definitions`.
 std::string derive_json(const type_shape& shape, const type_shape& root,
                         std::map<std::string, std::string>& definitions) {
@@ -25,8 +34,9 @@ std::string derive_json(const type_shape& shape, const type_shape& root,
   const auto schema_of = [&](const type_shape& part) {
     if (part.is != record) return '{' + derive_json(part, root, definitions) + '}';
     if (&part == &root) return std::string(R"({"$ref":"#"})");
-    if (definitions.try_emplace(part.name).second) definitions[part.name] = derive_json(part, root, definitions);
-    return R"({"$ref":"#/definitions/)" + part.name + "\"}";
+    const std::string name = definition_name(part.name);
+    if (definitions.try_emplace(name).second) definitions[name] = derive_json(part, root, definitions);
+    return R"({"$ref":"#/definitions/)" + name + "\"}";
   };
   const auto add = [](std::string& list, const std::string& item) { list += (list.empty() ? "" : ",") + item; };
   std::string list;
@@ -44,13 +54,14 @@ std::string derive_json(const type_shape& shape, const type_shape& root,
   if (shape.name.empty()) return type;
   std::string names;
   for (const type_shape::part& each : shape.parts) {
-    if (shape.is == record) add(list, '"' + std::string(each.name) + "\":" + schema_of(*each.shape));
-    if (shape.is == enumeration || !each.shape->is_optional) add(names, '"' + std::string(each.name) + '"');
+    if (shape.is == record) add(list, quoted_name(each.name) + ':' + schema_of(*each.shape));
+    if (shape.is == enumeration || !each.shape->is_optional) add(names, quoted_name(each.name));
   }
   if (shape.is == enumeration) return type + R"(,"enum":[)" + names + ']';
+  const std::string_view title = shape.given_names.type.empty() ? short_name(shape.name) : shape.given_names.type;
   // Confluent's registry accepts a new optional property only if there could be no others before.
-  return R"("title":")" + std::string(short_name(shape.name)) + "\"," + type + R"(,"properties":{)" + list +
-         R"(},"required":[)" + names + R"(],"additionalProperties":false)";
+  return R"("title":)" + quoted_name(title) + ',' + type + R"(,"properties":{)" + list + R"(},"required":[)" + names +
+         R"(],"additionalProperties":false)";
 }
 
 std::string derive_json(const type_shape& root) {
@@ -97,16 +108,21 @@ class typed_json {
   static constexpr const char* serde_name = "json_serde";
 
   typed_json(std::shared_ptr<const shape_set> shapes, const registry::serde_config& settings)
-      : text(settings.schema.empty() ? derive_json(shapes->root()) : settings.schema),
+      : own_schemas(local_schemas_of(type, name_of(shapes->root()),
+                                     settings.schema.empty() ? derive_json(shapes->root()) : settings.schema,
+                                     settings)),
         shapes_(std::move(shapes)),
         validates_(settings.validate),
-        own_(with_dependencies(local_schemas_of(type, {}, text, settings))) {
+        names_subjects_by_title_(settings.naming != registry::subject_naming::topic),
+        own_(with_dependencies(own_schemas)) {
     record_name = json_plan(shapes_->root(), own_, json_plan::purpose::reading).title();
   }
 
   [[nodiscard]] auto reader(const registry::schema_ptr& written) const {
-    const auto plan = std::make_shared<const json_plan>(shapes_->root(), own_, json_plan::purpose::reading,
-                                                        description_of(*written).get());
+    const std::unique_ptr<const json_plan> description = description_of(*written);
+    if (description) check_title(description->record_title());
+    const auto plan =
+        std::make_shared<const json_plan>(shapes_->root(), own_, json_plan::purpose::reading, description.get());
     return [plan, validators = pool_for(written)](std::string_view payload, void* to) {
       if (validators) validators->check(payload, client_errc::malformed_record);
       plan->decode(payload, to);
@@ -121,14 +137,26 @@ class typed_json {
     };
   }
 
-  std::string text;
+  client::local_schemas own_schemas;
   std::string record_name;
 
  private:
   static registry::registered_schema with_dependencies(const client::local_schemas& all) {
     return {.schema = all.back().schema, .dependencies = {all.begin(), all.end() - 1}};
   }
-  /// JSON can be read without its schema, so one that refers to a document on the web only yields no description.
+  /// Where titles tell the types of a topic apart, an unknown type must not pass for one with similar members.
+  void check_title(std::string_view title) const {
+    if (title.empty() || title == record_name) return;
+    const std::vector<const type_shape*>& leaves = shapes_->root().leaves;
+    const auto structs = std::ranges::count(leaves, shape_kind::record, &type_shape::is);
+    const bool chooses_by_title = structs > 1 || (structs == 1 && names_subjects_by_title_);
+    const auto takes_title = [title](const type_shape* each) {
+      return each->is == shape_kind::map || has_title(*each, title);
+    };
+    if (chooses_by_title && std::ranges::none_of(leaves, takes_title))
+      reject_record("no struct is named like its title, " + std::string(title));
+  }
+  /// JSON can be read without its schema, so an invalid one only yields no description.
   [[nodiscard]] std::unique_ptr<const json_plan> description_of(const registry::registered_schema& written) const {
     try {
       return std::make_unique<const json_plan>(shapes_->root(), written, json_plan::purpose::describing);
@@ -142,6 +170,7 @@ class typed_json {
 
   std::shared_ptr<const shape_set> shapes_;
   bool validates_;
+  bool names_subjects_by_title_;
   registry::registered_schema own_;
 };
 

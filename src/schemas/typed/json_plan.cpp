@@ -5,15 +5,46 @@
 #include <set>
 #include <utility>
 
+#include "schemas/schema_error.hpp"
+#include "schemas/typed/typed_format.hpp"
+#include "schemas/typed/unit_change.hpp"
+
 namespace kafka::schemas {
 namespace {
 
 using schema_place = json_schema_set::place;
 
 constexpr const char* combinations[] = {"allOf", "anyOf", "oneOf"};
+constexpr const char* inclusions[] = {"allOf"};
+constexpr const char* choices[] = {"anyOf", "oneOf"};
 
 bool lists(const json_value* list, std::string_view text) {
   return list && (list->text == text || std::ranges::count(list->items, text, &json_value::text) > 0);
+}
+
+bool any_has(const std::vector<schema_place>& places, const char* keyword) {
+  return std::ranges::any_of(places, [&](const schema_place& each) { return each.schema->find(keyword) != nullptr; });
+}
+
+bool any_lists(const std::vector<schema_place>& places, const char* keyword, std::string_view text) {
+  return std::ranges::any_of(places, [&](const schema_place& each) { return lists(each.schema->find(keyword), text); });
+}
+
+const json_value* property_of(const schema_place& owner, std::string_view name) {
+  const json_value* const list = owner.schema->find("properties");
+  return list ? list->find(name) : nullptr;
+}
+
+/// Whether an object must not have this member.
+bool forbids(const schema_place& owner, std::string_view name) {
+  const json_value* const others = owner.schema->find("additionalProperties");
+  return others && others->raw == "false" && !property_of(owner, name) && !owner.schema->find("patternProperties");
+}
+
+/// The name of a member or enumerator, or its keyword if the schema has only that.
+template <class IsKnown>
+std::string_view name_in_schema(const type_shape::part& part, const IsKnown& is_known) {
+  return !part.keyword.empty() && !is_known(part.name) && is_known(part.keyword) ? part.keyword : part.name;
 }
 
 /// False only if the `type` keywords certainly exclude it.
@@ -26,14 +57,9 @@ bool allows(const std::vector<schema_place>& candidates, std::string_view type) 
          });
 }
 
-/// The only candidate that has the keyword, or else the one whose title is the shape's name.
-schema_place describing(std::vector<schema_place> candidates, const char* keyword, const type_shape& shape) {
+/// The only candidate that has the keyword.
+schema_place describing(std::vector<schema_place> candidates, const char* keyword) {
   std::erase_if(candidates, [&](const schema_place& each) { return !each.schema->find(keyword); });
-  if (candidates.size() > 1) {
-    std::erase_if(candidates, [&](const schema_place& each) {
-      return shape.name.empty() || !are_similar_names(each.schema->text_of("title"), shape.name);
-    });
-  }
   return candidates.size() == 1 ? candidates[0] : schema_place();
 }
 
@@ -50,17 +76,17 @@ void check_leaves_differ(const type_shape& shape) {
   }
 }
 
-/// The one record among the leaves that is named like a schema's title, unless the schema has alternatives itself.
-std::optional<std::size_t> leaf_for_title(const type_shape& shape, const std::vector<schema_place>& candidates) {
-  const auto has_choice = [](const schema_place& each) {
-    return each.schema->find("anyOf") || each.schema->find("oneOf");
-  };
-  if (candidates.empty() || std::ranges::any_of(candidates, has_choice)) return std::nullopt;
-  const auto is_named = [&](const type_shape* each) {
-    return each->is == shape_kind::record && are_similar_names(candidates[0].schema->text_of("title"), each->name);
-  };
-  if (std::ranges::count_if(shape.leaves, is_named) != 1) return std::nullopt;
-  return static_cast<std::size_t>(std::ranges::find_if(shape.leaves, is_named) - shape.leaves.begin());
+/// The one record among the leaves that is named like a title. Without any, a map stands in for several records.
+std::optional<std::size_t> leaf_for_title(const type_shape& shape, std::string_view title) {
+  if (title.empty()) return std::nullopt;
+  const auto is_named = [title](const type_shape* each) { return has_title(*each, title); };
+  const auto named = std::ranges::count_if(shape.leaves, is_named);
+  auto found = shape.leaves.end();
+  if (named == 1) found = std::ranges::find_if(shape.leaves, is_named);
+  if (named == 0 && std::ranges::count(shape.leaves, shape_kind::record, &type_shape::is) > 1)
+    found = std::ranges::find(shape.leaves, shape_kind::map, &type_shape::is);
+  if (found == shape.leaves.end()) return std::nullopt;
+  return static_cast<std::size_t>(found - shape.leaves.begin());
 }
 
 /// Whether the schemas list the members of an object, but not this one.
@@ -102,7 +128,7 @@ bool may_look_like(const json_step& written, const json_step& read) {
     });
   };
   const auto is_known = [&](const json_step::part& member) {
-    return member.omits_null ||
+    return member.when_empty == json_step::if_empty::omit ||
            has_fitting(read, member.name, [&](const json_step& to) { return may_pass_for(*member.step, to); });
   };
   const auto is_supplied = [&](const json_step::part& member) {
@@ -141,6 +167,17 @@ const json_step* next_part(const json_step* written, const json_step& out) {
   return written ? written->parts[out.parts.size()].step : nullptr;
 }
 
+void check_required(const type_shape& shape, const std::vector<schema_place>& owners) {
+  for (const schema_place& owner : owners) {
+    const json_value* const required = owner.schema->find("required");
+    if (!required) continue;
+    for (const json_value& each : required->items) {
+      if (!part_named(shape, each.text))
+        reject(client_errc::invalid_config, shape.name + " lacks the required member " + each.text);
+    }
+  }
+}
+
 [[noreturn]] void reject_type(const type_shape& shape, const std::string& where) {
   const type_shape& last = *shape.leaves.back();
   reject(client_errc::invalid_config, "the schema allows no " + std::string(json_type_of(last)) + where);
@@ -153,6 +190,11 @@ std::string_view json_type_of(const type_shape& shape) noexcept {
   if (shape.is <= integer) return shape.is == null ? "null" : shape.is == boolean ? "boolean" : "integer";
   if (shape.is <= bytes) return shape.is <= decimal ? "number" : "string";
   return shape.is == array ? "array" : "object";
+}
+
+bool has_title(const type_shape& shape, std::string_view title) {
+  if (shape.is != shape_kind::record) return false;
+  return shape.given_names.type.empty() ? are_similar_names(title, shape.name) : title == shape.given_names.type;
 }
 
 json_plan::json_plan(const type_shape& root, const registry::registered_schema& source, purpose use,
@@ -173,6 +215,16 @@ json_plan::json_plan(const type_shape& root, const registry::registered_schema& 
   }
 }
 
+std::string_view json_plan::record_title() const {
+  const places candidates = alternatives(top_);
+  if (any_has(candidates, "anyOf") || any_has(candidates, "oneOf")) return {};
+  const auto excludes_objects = [](const place& each) {
+    const json_value* const types = each.schema->find("type");
+    return types && !lists(types, "object");
+  };
+  return std::ranges::any_of(candidates, excludes_objects) ? std::string_view() : title();
+}
+
 bool json_plan::excludes(const places& candidates, const type_shape& shape) const {
   if (use_ == purpose::describing || shape.is == shape_kind::choice || allows(candidates, json_type_of(shape)))
     return false;
@@ -188,6 +240,14 @@ json_plan::place json_plan::inside(const place& outer, const json_value* schema)
 }
 
 json_plan::places json_plan::alternatives(const place& at) const {
+  return reachable(at, combinations);
+}
+
+json_plan::places json_plan::included(const place& at) const {
+  return reachable(at, inclusions);
+}
+
+json_plan::places json_plan::reachable(const place& at, std::span<const char* const> keywords) const {
   places out;
   std::set<const json_value*> seen{nullptr};
   const auto add = [&](const place& one) {
@@ -196,14 +256,93 @@ json_plan::places json_plan::alternatives(const place& at) const {
   add(at);
   for (std::size_t next = 0; next < out.size(); ++next) {
     const place one = out[next];
-    if (const json_value* const target = one.schema->find("$ref")) add(schemas_.resolve(one, target->text));
-    for (const char* const keyword : combinations) {
+    try {
+      if (const json_value* const target = one.schema->find("$ref")) add(schemas_.resolve(one, target->text));
+    } catch (const schema_error&) {
+      // A writer's schema that refers to a document on the web still describes the rest of its data.
+      if (use_ != purpose::describing) throw;
+    }
+    for (const char* const keyword : keywords) {
       if (const json_value* const list = one.schema->find(keyword)) {
         for (const json_value& each : list->items) add(schemas_.enter(one, each));
       }
     }
   }
   return out;
+}
+
+json_plan::object_rules json_plan::rules_for(const type_shape& shape, const place& at) const {
+  object_rules out{included(at)};
+  std::set<const json_value*> seen;
+  for (const place& each : out.all) seen.insert(each.schema);
+  const auto is_named = [&](const place& each) { return has_title(shape, each.schema->text_of("title")); };
+  for (std::size_t next = 0; next < out.all.size(); ++next) {
+    const place one = out.all[next];
+    if (one.schema->find("if") || one.schema->find("not")) out.is_complete = false;
+    for (const char* const keyword : choices) {
+      const json_value* const list = one.schema->find(keyword);
+      if (!list) continue;
+      // Beside properties, a choice that does not name this record is about combinations of its members.
+      std::vector<places> branches;
+      for (const json_value& each : list->items) branches.push_back(alternatives(schemas_.enter(one, each)));
+      std::erase_if(branches, [](const places& each) { return !any_has(each, "properties"); });
+      if (branches.size() > 1 || any_has(out.all, "properties"))
+        std::erase_if(branches, [&](const places& each) { return std::ranges::none_of(each, is_named); });
+      if (branches.size() != 1) {
+        out.is_complete = false;
+        continue;
+      }
+      for (const place& each : included(branches[0][0])) {
+        if (seen.insert(each.schema).second) out.all.push_back(each);
+      }
+    }
+  }
+  return out;
+}
+
+json_plan::places json_plan::schemas_of_property(const object_rules& rules, std::string_view name) const {
+  places out;
+  for (const place& owner : rules.all) {
+    if (const json_value* const schema = property_of(owner, name)) out.push_back(schemas_.enter(owner, *schema));
+  }
+  return out;
+}
+
+json_step::if_empty json_plan::choose_if_empty(const object_rules& rules, std::string_view name) {
+  const places schemas = schemas_of_property(rules, name);
+  const bool all_allow_null = std::ranges::all_of(schemas, [&](const place& each) { return allows_null(each, 0); });
+  if (any_lists(rules.all, "required", name))
+    return all_allow_null ? json_step::if_empty::null : json_step::if_empty::fail;
+  const bool is_certain = rules.is_complete && !schemas.empty();
+  return is_certain && all_allow_null ? json_step::if_empty::null : json_step::if_empty::omit;
+}
+
+bool json_plan::allows_null(const place& at, std::size_t depth) {
+  // While a schema is being judged, a reference back to it gets false.
+  const auto [known, is_new] = allows_null_.try_emplace(at.schema, false);
+  if (!is_new || depth > json_depth_max) return known->second;
+  known->second =
+      std::ranges::all_of(included(at), [&](const place& each) { return own_keywords_allow_null(each, depth + 1); });
+  return known->second;
+}
+
+bool json_plan::own_keywords_allow_null(const place& at, std::size_t depth) {
+  const json_value& schema = *at.schema;
+  if (schema.is != json_value::kind::object) return schema.raw == "true";
+  if (schema.find("not") || schema.find("if")) return false;
+  if (const json_value* const types = schema.find("type"); types && !lists(types, "null")) return false;
+  if (const json_value* const only = schema.find("const"); only && only->is != json_value::kind::null) return false;
+  const json_value* const values = schema.find("enum");
+  if (values && std::ranges::count(values->items, json_value::kind::null, &json_value::is) == 0) return false;
+  const auto is_allowing = [&](const json_value& each) { return allows_null(schemas_.enter(at, each), depth); };
+  const auto may_be_allowing = [&](const json_value& each) {
+    return allows(alternatives(schemas_.enter(at, each)), "null");
+  };
+  if (const json_value* const any = schema.find("anyOf"); any && std::ranges::none_of(any->items, is_allowing))
+    return false;
+  const json_value* const one = schema.find("oneOf");
+  return !one ||
+         (std::ranges::any_of(one->items, is_allowing) && std::ranges::count_if(one->items, may_be_allowing) == 1);
 }
 
 const json_step& json_plan::compile(const type_shape& shape, place at, const json_step* written, std::size_t depth) {
@@ -220,19 +359,22 @@ const json_step& json_plan::compile(const type_shape& shape, place at, const jso
       (written && written->has_milliseconds) || std::ranges::any_of(candidates, [](const place& each) {
         return each.schema->text_of("format") == "utc-millisec";
       });
-  out.time.means = logic_of(shape);
-  out.time.scale = shape.is == shape_kind::date ? 0 : shape.tick % 1'000'000 == 0 ? 3 : shape.tick % 1000 == 0 ? 6 : 9;
-  if (shape.is == shape_kind::record) compile_record(out, candidates, written, depth);
+  out.time = time_type_for(logic_of(shape), shape.tick);
+  if (shape.is == shape_kind::record) compile_record(out, at, written, depth);
+  if (shape.is == shape_kind::enumeration) {
+    const auto is_symbol = [&](std::string_view name) { return any_lists(candidates, "enum", name); };
+    for (const type_shape::part& each : shape.parts) out.symbols.push_back(name_in_schema(each, is_symbol));
+  }
   if (shape.is == shape_kind::choice) {
     check_leaves_differ(shape);
     for (const type_shape* const each : shape.leaves)
       out.parts.push_back({&compile(*each, at, next_part(written, out), depth)});
     if (written) out.titled_leaf = written->titled_leaf;
-    if (depth == 1 && use_ != purpose::reading) out.titled_leaf = leaf_for_title(shape, candidates);
+    if (depth == 1 && use_ != purpose::reading) out.titled_leaf = leaf_for_title(shape, record_title());
   }
   if (shape.is == shape_kind::array || shape.is == shape_kind::map) {
     const char* const keyword = shape.is == shape_kind::array ? "items" : "additionalProperties";
-    const place owner = describing(candidates, keyword, shape);
+    const place owner = describing(candidates, keyword);
     // With these, the keyword is only about the remaining items.
     const bool is_for_all = owner.schema && !owner.schema->find("prefixItems") && !owner.schema->find("properties") &&
                             !owner.schema->find("patternProperties");
@@ -248,35 +390,37 @@ const json_step& json_plan::compile(const type_shape& shape, place at, const jso
   return out;
 }
 
-void json_plan::compile_record(json_step& out, const places& candidates, const json_step* written, std::size_t depth) {
+void json_plan::compile_record(json_step& out, const place& at, const json_step* written, std::size_t depth) {
   const type_shape& shape = *out.shape;
   if (shape.parts.size() > json_members_max)
     reject(client_errc::invalid_config, shape.name + " has more than " + std::to_string(json_members_max) + " members");
-  const place owner = describing(candidates, "properties", shape);
-  const auto keyword = [&](const char* name) { return owner.schema ? owner.schema->find(name) : nullptr; };
-  const json_value* const others = keyword("additionalProperties");
-  const json_value* const required = keyword("required");
+  const places candidates = alternatives(at);
+  const object_rules rules = rules_for(shape, at);
+  const auto is_property = [&](std::string_view name) {
+    const auto has_it = [name](const place& each) { return property_of(each, name) != nullptr; };
+    return std::ranges::any_of(candidates, has_it) || any_lists(candidates, "required", name);
+  };
   for (const type_shape::part& member : shape.parts) {
-    const json_value* const schema = owner.schema ? keyword("properties")->find(member.name) : nullptr;
-    const bool is_forbidden = !schema && others && others->raw == "false" && !keyword("patternProperties");
-    if (use_ == purpose::reading ? lacks_property(candidates, member.name) : use_ == purpose::writing && is_forbidden)
+    const std::string_view name = name_in_schema(member, is_property);
+    const bool is_forbidden = std::ranges::any_of(rules.all, [name](const place& each) { return forbids(each, name); });
+    if (use_ == purpose::reading ? lacks_property(candidates, name) : use_ == purpose::writing && is_forbidden)
       reject(client_errc::invalid_config, "the schema has no property for " + shape.name + '.' + member.name);
-    const place at = inside(owner, schema);
-    const json_value* const fallback = schema ? schema->find("default") : nullptr;
-    out.parts.push_back({.step = &compile(*member.shape, at, next_part(written, out), depth),
+    const places schemas = schemas_of_property(rules, name);
+    const place first = schemas.empty() ? place() : inside(schemas[0], schemas[0].schema);
+    json_step::part part{.step = &compile(*member.shape, first, next_part(written, out), depth),
                          .offset = member.value,
                          .name = member.name,
-                         .label = '"' + std::string(member.name) + "\":",
-                         .fallback = fallback                    ? fallback->raw
-                                     : member.shape->is_optional ? "null"
-                                                                 : "",
-                         .omits_null = member.shape->is_optional && !allows(alternatives(at), "null") &&
-                                       !lists(required, member.name)});
+                         .keyword = member.keyword,
+                         .label = quoted_name(use_ == purpose::writing ? name : member.name) + ':'};
+    if (member.shape->is_optional) {
+      part.fallback = "null";
+      if (use_ == purpose::writing) part.when_empty = choose_if_empty(rules, name);
+    }
+    if (const json_value* const given = first.schema ? first.schema->find("default") : nullptr)
+      part.fallback = given->raw;
+    out.parts.push_back(std::move(part));
   }
-  for (std::size_t at = 0; use_ == purpose::writing && required && at < required->items.size(); ++at) {
-    if (!part_named(shape, required->items[at].text))
-      reject(client_errc::invalid_config, shape.name + " lacks the required member " + required->items[at].text);
-  }
+  if (use_ == purpose::writing) check_required(shape, rules.all);
 }
 
 }  // namespace kafka::schemas

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/text.hpp"
+#include "schemas/cpp_keywords.hpp"
 #include "schemas/json_input.hpp"
 
 namespace kafka::schemas {
@@ -40,6 +41,32 @@ std::string type_name_in(std::string_view signature) {
     }
   }
   return out.append(is_plain ? part : trimmed_back(part, "_"));
+}
+
+/// Gives the members or enumerators the names that they have in schemas.
+void name_parts(type_shape& shape) {
+  std::map<std::string_view, type_shape::part*> by_cpp_name;
+  for (type_shape::part& each : shape.parts) {
+    by_cpp_name[each.name] = &each;
+    each.keyword = keyword_in(each.name);
+  }
+  // Backwards, so that a derived struct overrides its bases.
+  const std::vector<registry::schema_names::member>& given = shape.given_names.members;
+  for (auto each = given.rbegin(); each != given.rend(); ++each) {
+    const auto found = by_cpp_name.find(each->in_cpp);
+    if (found == by_cpp_name.end())
+      reject(client_errc::invalid_config, "schema_names_of names " + each->in_cpp + ", which " + shape.name + " lacks");
+    found->second->name = each->in_schema.c_str();
+    found->second->keyword = {};
+  }
+  std::set<std::string_view> names;
+  for (const type_shape::part& each : shape.parts) {
+    if (!names.insert(each.name).second && !given.empty())
+      reject(client_errc::invalid_config, "schema_names_of gives " + shape.name + " the name " + each.name + " twice");
+  }
+  for (type_shape::part& each : shape.parts) {
+    if (names.contains(each.keyword)) each.keyword = {};
+  }
 }
 
 /// Returns the most bytes that constructing a leaf allocates.
@@ -95,8 +122,9 @@ const type_shape& shape_set::add(type_shape::describer type) {
   if (!is_new) return out;
   type(out);
   if (!out.name.empty()) {
-    out.name = type_name_in(out.name);
+    out.name = out.given_names.type.empty() ? type_name_in(out.name) : out.given_names.type;
     while (!names_.insert(out.name).second) out.name += '_';
+    name_parts(out);
   }
   for (type_shape::part& each : out.parts) each.shape = each.describe ? &add(each.describe) : nullptr;
   return out;
@@ -122,7 +150,9 @@ bool are_similar_names(std::string_view left, std::string_view right) {
 }
 
 const type_shape::part* part_named(const type_shape& shape, std::string_view name) noexcept {
-  const auto found = std::ranges::find_if(shape.parts, [&](const type_shape::part& each) { return each.name == name; });
+  const auto found = std::ranges::find_if(shape.parts, [&](const type_shape::part& each) {
+    return each.name == name || (!each.keyword.empty() && each.keyword == name);
+  });
   return found == shape.parts.end() ? nullptr : &*found;
 }
 

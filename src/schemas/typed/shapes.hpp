@@ -27,6 +27,7 @@ using shape_kind = type_shape::kind;
 /// A type and all that it contains. Records and enums get different names.
 class shape_set {
  public:
+  /// Throws invalid_config if the names that a type gives do not fit its members.
   explicit shape_set(type_shape::describer type);
   shape_set(const shape_set&) = delete;
   shape_set& operator=(const shape_set&) = delete;
@@ -50,7 +51,7 @@ class shape_set {
 /// Whether the names are equal without their namespaces, letter case, spaces and underscores, as `order_line` and
 /// `OrderLine`.
 [[nodiscard]] bool are_similar_names(std::string_view left, std::string_view right);
-/// A member or an enumerator. Null if there is none.
+/// A member or an enumerator with this name, or else with this keyword. Null if there is none.
 [[nodiscard]] const type_shape::part* part_named(const type_shape& shape, std::string_view name) noexcept;
 /// The logical type of Avro that a shape stands for.
 [[nodiscard]] avro_type::logic logic_of(const type_shape& shape) noexcept;

@@ -3,7 +3,15 @@
 
 #include <cstddef>
 
+#include "schemas/json_scalars.hpp"
+
 namespace kafka::schemas {
+
+std::string quoted_name(std::string_view name) {
+  std::string out;
+  if (!append_json_string(out, name)) reject(client_errc::invalid_config, "a name of schema_names_of is not UTF-8");
+  return out;
+}
 
 client::local_schemas local_schemas_of(registry::schema_type type, const std::string& name, const std::string& text,
                                        const registry::serde_config& settings) {

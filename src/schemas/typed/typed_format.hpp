@@ -4,6 +4,7 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include <kafka/serde_core.hpp>
 
@@ -12,28 +13,34 @@
 
 namespace kafka::schemas {
 
+/// A name as a string of JSON.
+[[nodiscard]] std::string quoted_name(std::string_view name);
+
 /// The schema and its references, each with those that it mentions.
 [[nodiscard]] client::local_schemas local_schemas_of(registry::schema_type type, const std::string& name,
                                                      const std::string& text, const registry::serde_config& settings);
 
-/// Codec is made from a shape and the settings. It has `type`, `serde_name`, `text` and `record_name`. Its `reader` and
-/// `writer` take a registered schema, and return functions that may throw. A format that has rules for
+/// Codec is made from a shape, the settings and `more`. It has `type`, `serde_name`, `own_schemas` and `record_name`.
+/// Its `reader` and `writer` take a registered schema, and return functions that may throw. A format that has rules for
 /// registering also has `check_registrable` and `check_successor`, which throw.
-template <class Codec>
-client::serde_format make_typed_format(type_shape::describer type, const registry::serde_config& settings) {
-  const auto shapes = std::make_shared<const shape_set>(type);
-  const std::string name = name_of(shapes->root());
-  client::serde_format out{.type = Codec::type, .serde_name = Codec::serde_name, .type_name = name};
+template <class Codec, class... More>
+client::serde_format make_typed_format(type_shape::describer type, const registry::serde_config& settings,
+                                       const More&... more) {
+  client::serde_format out{.type = Codec::type, .serde_name = Codec::serde_name, .type_name = "the serde's type"};
+  const std::string& name = out.type_name;
+  std::shared_ptr<const shape_set> shapes;
   std::shared_ptr<const Codec> codec;
   try {
-    codec = std::make_shared<const Codec>(shapes, settings);
+    shapes = std::make_shared<const shape_set>(type);
+    out.type_name = name_of(shapes->root());
+    codec = std::make_shared<const Codec>(shapes, settings, more...);
   } catch (...) {
     out.failure =
         caught_error(client_errc::invalid_config, settings.schema.empty() ? name : "serde_config::schema for " + name);
     return out;
   }
   out.record_name = codec->record_name;
-  out.own_schemas = [all = local_schemas_of(Codec::type, name, codec->text, settings)] { return all; };
+  out.own_schemas = [codec] { return codec->own_schemas; };
   if constexpr (requires { codec->check_registrable(); }) {
     const auto failure_of = [context = "registering " + name](const auto& check) {
       try {

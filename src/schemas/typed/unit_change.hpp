@@ -11,11 +11,18 @@ namespace kafka::schemas {
 
 inline constexpr std::int64_t day_nanoseconds = 86'400'000'000'000;
 
-/// The unit of a time in nanoseconds. 0 for other types.
+/// The unit of a time in nanoseconds, also of one that only Kafka Connect names. 0 for other types.
 [[nodiscard]] inline std::int64_t tick_of(const avro_type& type) noexcept {
-  if (!is_time(type)) return 0;
+  if (!is_time(type)) return type.connect_tick;
   if (type.means == avro_type::logic::date) return day_nanoseconds;
   return type.scale == 3 ? 1'000'000 : type.scale == 6 ? 1000 : 1;
+}
+
+/// The logical type whose text shows each value of a time with this unit.
+[[nodiscard]] inline avro_type time_type_for(avro_type::logic means, std::int64_t tick) {
+  avro_type out{.means = means};
+  if (means != avro_type::logic::date) out.scale = tick % 1'000'000 == 0 ? 3 : tick % 1000 == 0 ? 6 : 9;
+  return out;
 }
 
 /// Converts times from one unit to another.

@@ -57,6 +57,29 @@ struct created {};
 BOOST_DESCRIBE_STRUCT(created, (), ())
 }  // namespace payment
 
+BOOST_DEFINE_ENUM_CLASS(access, public_, private_, read_only)
+struct stamped {
+  std::int32_t timestamp = 0;
+};
+BOOST_DESCRIBE_STRUCT(stamped, (), (timestamp))
+struct pod : stamped {
+  std::optional<std::string> class_ = {};
+  access mode = access::public_;
+};
+BOOST_DESCRIBE_STRUCT(pod, (stamped), (class_, mode))
+struct misnamed : stamped {};
+BOOST_DESCRIBE_STRUCT(misnamed, (stamped), ())
+
+registry::schema_names schema_names_of(std::type_identity<access> /*type*/) {
+  return {.members = {{"read_only", "read-only"}}};
+}
+registry::schema_names schema_names_of(std::type_identity<stamped> /*type*/) {
+  return {.type = "clock.stamped.v1", .members = {{"timestamp", "@timestamp"}}};
+}
+registry::schema_names schema_names_of(std::type_identity<misnamed> /*type*/) {
+  return {.members = {{"time", "@timestamp"}}};
+}
+
 auto fails(const std::string& code, const std::string& text) {
   struct matcher : Catch::MatcherBase<std::string> {
     matcher(std::string name, std::string part) : first(std::move(name)), second(std::move(part)) {}
@@ -209,6 +232,97 @@ TEST_CASE("an Avro decimal is rescaled or rejected") {
     CHECK_THROWS_WITH(avro<decimal>(decimal_of(4, 2)).write(value), bad_value("precision 4 and the scale 2"));
 }
 
+TEST_CASE("a decimal with a large scale is read and written if it fits without the zeros of its fraction") {
+  const std::string fixed = logical("fixed", "decimal", R"(,"name":"F","size":28,"precision":65,"scale":30)");
+  for (const std::string& type : {fixed, decimal_of(65, 30)}) {
+    avro<box<decimal>> both(record_of("B", {{"value", type}}));
+    for (const char* const text : {"250000000.25", "-250000000.25", "1000000000000", "999.99"}) {
+      CHECK(both.read(payload_of(type, text)).value == *decimal::parse(text));
+      CHECK(avro_as<decimal>(type, text) == *decimal::parse(text));
+      CHECK(both.write({*decimal::parse(text)}) == payload_of(type, text));
+    }
+    CHECK_THROWS_WITH(both.read(payload_of(type, "250000000." + std::string(30, '1'))), incompatible("128 bits"));
+    CHECK_THROWS_WITH(both.write({decimal(1, -35)}), bad_value("precision 65"));
+  }
+}
+
+TEST_CASE("the times of Debezium and Kafka Connect have their units in members that are times") {
+  const auto named = [](const std::string& base, const std::string& name) {
+    return R"({"type":")" + base + R"(","connect.name":")" + name + "\"}";
+  };
+  const std::string micros = named("long", "io.debezium.time.MicroTimestamp");
+  const std::string days = named("int", "org.apache.kafka.connect.data.Date");
+  const std::string span = named("long", "io.debezium.time.MicroTime");
+  const std::string zoned = named("string", "io.debezium.time.ZonedTimestamp");
+  const bool has_schema = GENERATE(false, true);
+  const auto own = [&](const std::string& type) { return has_schema ? type : ""; };
+  CHECK(avro_as<millis>(micros, "2000", own(micros)) == millis(2ms));
+  CHECK(avro_as<std::chrono::local_seconds>(micros, "3000000", own(micros)).time_since_epoch() == 3s);
+  CHECK(avro_as<std::int64_t>(micros, "2000", own(micros)) == 2000);
+  CHECK(avro_as<std::chrono::sys_days>(days, "3", own(days)).time_since_epoch() == 72h);
+  CHECK(avro_as<std::chrono::seconds>(span, "-90000000000", own(span)) == -25h);
+  CHECK(avro_as<millis>(zoned, R"("1970-01-01T01:00:00.25+01:00")", own(zoned)) == millis(250ms));
+  CHECK(avro_as<std::string>(zoned, R"("infinity")", own(zoned)) == "infinity");
+  CHECK_THROWS_WITH(avro_as<millis>(zoned, R"("infinity")", own(zoned)), incompatible("not a time"));
+  CHECK_THROWS_WITH(avro_as<millis>(micros, "2001", own(micros)), incompatible("exactly"));
+  CHECK_THROWS_WITH(avro_as<millis>(days, "3", own(micros)), incompatible("field value"));
+  CHECK(avro<millis>(own(micros)).write(millis(2ms), micros) == payload_of(micros, "2000"));
+  CHECK(avro<std::chrono::seconds>(own(span)).write(-25h, span) == payload_of(span, "-90000000000"));
+  CHECK(avro<millis>(own(zoned)).write(millis(250ms), zoned) == payload_of(zoned, R"("1970-01-01T00:00:00.250Z")"));
+  CHECK(avro_as<std::int64_t>(named("long", "io.debezium.time.Timestamp"), "2", micros) == 2000);
+  CHECK_THROWS_WITH(avro_as<std::string>(logical("long", "timestamp-millis"), "2", zoned), incompatible("cannot hold"));
+  CHECK_THROWS_WITH(avro<millis>(days), bad_config("cannot hold"));
+}
+
+TEST_CASE("a string holds the symbol of an Avro enum") {
+  const std::string two = R"({"type":"enum","name":"E","symbols":["a","b"]})";
+  const std::string one = R"({"type":"enum","name":"E","symbols":["a"],"default":"a"})";
+  CHECK(avro_as<std::string>(two, R"("b")") == "b");
+  CHECK(avro_as<std::string>(two, R"("b")", two) == "b");
+  CHECK(avro_as<std::string>(two, R"("b")", one) == "a");
+  CHECK(avro<std::string>().write("b", two) == "\2");
+  CHECK_THROWS_WITH(avro<std::string>(two).write("c"), bad_value("no symbol"));
+  CHECK_THROWS_WITH(avro_as<uuid>(two, R"("b")"), incompatible("found E"));
+}
+
+TEST_CASE("in Avro, a member or enumerator matches its exact name first, and then a keyword") {
+  const auto pod_with = [](const std::string& field, const std::string& symbols) {
+    return record_of("Pod", {{"@timestamp", R"("int")"},
+                             {field, R"(["null","string"])"},
+                             {"mode", R"({"type":"enum","name":"A","symbols":[)" + symbols + "]}"}});
+  };
+  const std::string theirs = pod_with("class", R"("read-only","private","public")");
+  const std::string payload = "\2\2\2x\2";
+  for (const std::string& own : {""s, theirs}) {
+    const pod read = avro<pod>(own).read(payload, theirs);
+    CHECK((read.timestamp == 1 && read.class_ == "x" && read.mode == access::private_));
+    CHECK(avro<pod>(own).write(read, theirs) == payload);
+  }
+  CHECK_THAT(avro<pod>().own_schema(), Contains(R"("class_")") && Contains(R"("public_","private_","read-only")"));
+  CHECK(avro<pod>().read(payload).class_ == "x");
+  const std::string both = record_of("Pod", {{"class", R"("string")"},
+                                             {"class_", R"("string")"},
+                                             {"@timestamp", R"("int")"},
+                                             {"mode", avro<access>().own_schema()}});
+  CHECK(avro<pod>().read("\2a\2b\2\2", both).class_ == "b");
+  CHECK_THROWS_WITH(avro<misnamed>(), bad_config("names time, which"));
+}
+
+TEST_CASE("in JSON, a member or enumerator matches its exact name first, and then a keyword") {
+  const std::string theirs = R"({"properties":{"@timestamp":{},"class":{},"mode":{"enum":["private"]}}})";
+  const std::string payload = R"({"@timestamp":1,"class":"x","mode":"private"})";
+  for (const std::string& own : {""s, theirs}) {
+    const pod read = json<pod>(own).read(payload, theirs);
+    CHECK((read.timestamp == 1 && read.class_ == "x" && read.mode == access::private_));
+    CHECK(json<pod>(own).write(read, theirs) == payload);
+  }
+  CHECK(json<pod>({}, true).write(json<pod>().read(payload)) == R"({"@timestamp":1,"class_":"x","mode":"private_"})");
+  CHECK(json<pod>().read(R"({"class":"a","class_":"b","@timestamp":1,"mode":"read-only"})").class_ == "b");
+  CHECK(json<pod>().read(R"({"class_":"b","class":"a","@timestamp":1,"mode":"read-only"})").class_ == "b");
+  CHECK_THROWS_WITH(json<pod>().read(R"({"class":"a","class_":"b","@timestamp":1})"),
+                    incompatible("mode: it is missing"));
+}
+
 TEST_CASE("Avro is written in the order and with the defaults of the registered schema, or not at all") {
   const std::string cents = R"("long")";
   const std::string note = R"(["string","null"])";
@@ -279,6 +393,45 @@ TEST_CASE("a JSON alternative follows the writer's title, and is not written if 
   CHECK_THROWS_WITH((json<std::variant<refund, std::map<std::string, int>>>().write({})), bad_config("map could be"));
   json<std::variant<pay, leaf>> distinct;
   CHECK(distinct.read(distinct.write(leaf{1})).index() == 1);
+}
+
+TEST_CASE("a JSON title that names none of a variant's structs is another type") {
+  using event = std::variant<pay, stamped>;
+  const std::string payload = R"({"cents":1,"@timestamp":2})";
+  CHECK(json<event>().read(payload, R"({"title":"clock.stamped.v1"})").index() == 1);
+  for (const char* const schema : {R"({"title":"Chargeback"})", R"({"title":"clock.stopped.v1"})",
+                                   R"({"title":"Chargeback","allOf":[{"$ref":"elsewhere.json"}]})"})
+    CHECK_THROWS_WITH(json<event>().read(payload, schema), incompatible("named like its title"));
+  CHECK(json<event>().read(R"({"cents":1})", R"({"title":"Any","oneOf":[{}]})").index() == 0);
+  CHECK(json<std::optional<pay>>().read(payload, R"({"title":"Chargeback"})")->cents == 1);
+  using with_rest = std::variant<pay, stamped, std::map<std::string, int>>;
+  CHECK(json<with_rest>().read(payload, R"({"title":"Chargeback"})").index() == 2);
+}
+
+TEST_CASE("an empty optional is written as null only where its JSON Schema certainly allows that") {
+  const auto write = [](const std::string& note, const std::string& more = {}) {
+    return json<pay>({}, true).write({}, R"({"allOf":[{"$ref":"#/definitions/base"}],"properties":{"note":)" + note +
+                                             '}' + more +
+                                             R"(,"definitions":{"base":{"properties":{"cents":{"type":"integer"}}}}})");
+  };
+  for (const char* const note : {"{}", "true", R"({"type":["null","string"]})", R"({"enum":["a",null]})",
+                                 R"({"oneOf":[{"type":"null"},{"type":"string"}]})"}) {
+    CHECK(write(note) == R"({"cents":0,"note":null})");
+    CHECK(write(note, R"(,"required":["note"])") == R"({"cents":0,"note":null})");
+  }
+  for (const char* const note :
+       {R"({"type":"string"})", R"({"enum":["a"]})", R"({"const":"a"})", R"({"oneOf":[{},{}]})",
+        R"({"allOf":[{"type":"string"},{"minLength":1}]})", R"({"not":{"type":"null"}})"}) {
+    CHECK(write(note) == R"({"cents":0})");
+    CHECK_THROWS_WITH(write(note, R"(,"required":["note"])"), bad_value("field note: the schema requires it"));
+  }
+  const auto extending = [](const std::string& base) {
+    return json<pay>().write({}, R"({"properties":{"note":{}},"allOf":[)" + base + "]}");
+  };
+  CHECK(extending(R"({"properties":{"note":{"type":"string"}}})") == R"({"cents":0})");
+  CHECK_THROWS_WITH(extending(R"({"required":["tax"]})"), bad_config("tax"));
+  CHECK_THROWS_WITH(extending(R"({"properties":{"cents":{"type":"string"}}})"), bad_config("no integer"));
+  CHECK_THROWS_WITH(extending(R"({"properties":{"note":{}},"additionalProperties":false})"), bad_config("pay.cents"));
 }
 
 TEST_CASE("JSON times are also read in Jackson's numeric forms, if their unit is certain") {
