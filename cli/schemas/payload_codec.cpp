@@ -10,7 +10,6 @@
 
 #include "base/fnv1a.hpp"
 #include "cli/schemas/protobuf.hpp"
-#include "schemas/avro_logical.hpp"
 #include "schemas/avro_reader.hpp"
 #include "schemas/avro_scalars.hpp"
 #include "schemas/avro_writer.hpp"
@@ -30,18 +29,14 @@ class schema_of_one_type : public compiled_schema, public payload_codec {
 
 class avro_codec final : public schema_of_one_type {
  public:
-  explicit avro_codec(const registry::registered_schema& source) {
-    for (const registry::resolved_reference& each : source.dependencies) types_.add(each.schema.text);
-    root_ = &types_.add(source.schema.text);
-  }
+  explicit avro_codec(const registry::registered_schema& source) : root_(&types_.add_with_references(source)) {}
 
-  // Confluent's serializers write a value of type bytes without its length.
   bool decode(std::string_view payload, bool is_key, std::string& out) override {
-    root_->is == schemas::avro_type::kind::bytes ? schemas::append_avro_bytes(out, *root_, payload)
-                                                 : schemas::append_avro_as_json(out, *root_, payload, is_key);
+    schemas::append_avro_payload_as_json(out, *root_, payload, is_key);
     return true;
   }
 
+  // Confluent's serializers write a value of type bytes without its length.
   void encode(const json_value& value, std::string& out) override {
     if (root_->is != schemas::avro_type::kind::bytes) return schemas::append_json_as_avro(out, *root_, value);
     const auto bytes = schemas::avro_bytes_of(*root_, value);
@@ -51,7 +46,7 @@ class avro_codec final : public schema_of_one_type {
 
  private:
   schemas::avro_schema types_;
-  const schemas::avro_type* root_ = nullptr;
+  const schemas::avro_type* root_;
 };
 
 class json_codec final : public schema_of_one_type {

@@ -3,12 +3,20 @@
 #pragma once
 
 #include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/compose.hpp>
+#include <boost/asio/redirect_error.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <boost/system/system_error.hpp>
+#include <boost/throw_exception.hpp>
+#include <concepts>
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -16,16 +24,95 @@
 #include <kafka/async_producer.hpp>
 #include <kafka/language.hpp>
 #include <kafka/registry.hpp>
+#include <kafka/serde_core.hpp>
 
 namespace kafka::registry {
 class engine;
-}
+class serde_flights;
+struct serde_task;
+}  // namespace kafka::registry
 
 KAFKA_BEGIN_EXPORTS
 namespace kafka::registry {
 
 /// The executor of an async_client's implementation. For internal use by async_client.
 [[nodiscard]] boost::asio::any_io_executor executor_of(const engine& of) noexcept;
+
+class async_client;
+
+/// The operations of basic_async_serde and async_to_json without their type. For internal use.
+class async_serde_core {
+ public:
+  /// How far a conversion came without waiting.
+  struct attempt {
+    error failure = {};
+    /// Set if it needs the registry. It has a copy of the input.
+    std::shared_ptr<const serde_task> rest = {};
+  };
+
+  async_serde_core(async_client& schemas, const serde_config& settings, kafka::client::serde_format format);
+  async_serde_core(const async_serde_core&) = default;
+  async_serde_core& operator=(const async_serde_core&) = default;
+
+  [[nodiscard]] boost::asio::any_io_executor get_executor() const noexcept { return executor_of(*engine_); }
+  /// `make` returns an empty value of the type.
+  [[nodiscard]] attempt write(const void* from, std::shared_ptr<void> (*make)(), std::string& to) const;
+  [[nodiscard]] attempt read(const record_view& record, void* to) const;
+  [[nodiscard]] attempt read(bytes_view data, const std::optional<bytes_view>& header, void* to) const;
+  /// Does the rest, if there is one, and then calls `done`. `result` replaces the `to` of the attempt.
+  void finish(async::plain_handler done, attempt begun, std::shared_ptr<void> result, error* failure) const;
+  /// Ends an operation whose attempt has written to `out`.
+  template <class Result, class Tail>
+  auto complete(Result& out, attempt& begun, const Tail& tail) const {
+    if constexpr (std::same_as<std::remove_cvref_t<decltype(tail.token())>, boost::asio::use_awaitable_t<>>) {
+      if (!begun.rest && !begun.failure) return await_ready<Result>(std::move(out), tail.failure());
+      return await_rest<Result>(*this, std::move(begun), tail.failure());
+    } else {
+      return start(*this, std::make_shared<Result>(std::move(out)), std::move(begun), tail.failure(), tail.token());
+    }
+  }
+
+ private:
+  template <class Result, class Token>
+  static auto start(const async_serde_core& core, std::shared_ptr<Result> out, attempt begun, error* failure,
+                    Token&& token) {
+    return boost::asio::async_compose<Token, void(boost::system::error_code, Result)>(
+        [core, out = std::move(out), begun = std::move(begun), failure](auto& self, auto... code) mutable {
+          if constexpr (sizeof...(code) == 0) {
+            self.reset_cancellation_state(boost::asio::enable_total_cancellation());
+            // Moving `self` moves the captures.
+            const auto [on, result, rest, why] = std::tuple(core, out, std::move(begun), failure);
+            on.finish(std::move(self), rest, result, why);
+          } else {
+            self.complete(code..., (code.failed() || ...) ? Result() : std::move(*out));
+          }
+        },
+        token, core.get_executor());
+  }
+
+  template <class Result>
+  static boost::asio::awaitable<Result> await_ready(Result out, error* failure) {
+    if (failure) *failure = {};
+    co_return std::move(out);
+  }
+
+  template <class Result>
+  static boost::asio::awaitable<Result> await_rest(async_serde_core core, attempt begun, error* failure) {
+    error own;
+    error* const why = failure ? failure : &own;
+    boost::system::error_code code;
+    auto waiting = start(core, std::make_shared<Result>(), std::move(begun), why,
+                         boost::asio::redirect_error(boost::asio::use_awaitable, code));
+    Result out = co_await std::move(waiting);
+    if (*why == client_errc::cancelled) boost::throw_exception(boost::system::system_error(code));
+    kafka::client::throw_if_set(*why);
+    co_return std::move(out);
+  }
+
+  std::shared_ptr<engine> engine_;
+  std::shared_ptr<serde_state> state_;
+  std::shared_ptr<serde_flights> flights_;
+};
 
 /// The asynchronous version of registry::client, with the same behaviour except that no call blocks. Its operations
 /// follow the rules of kafka::async: each takes an optional `kafka::error&` and a completion token, and can be
@@ -111,6 +198,27 @@ class async_client {
                                                       std::move(subject));
   }
 
+  /// As client::to_json. Like the operations of basic_async_serde, with use_awaitable it continues at once if the
+  /// schema is known, and throws the kafka::error itself. `async_to_json(record, [error&], [token])` completes with
+  /// `void(error_code, std::string)`.
+  template <class... Token, class A = async::omitted, class B = async::omitted>
+  auto async_to_json(const record_view& record, A&& failure = {}, B&& token = {}) {
+    const std::shared_ptr<const async_serde_core> core = json_core(record.topic(), false);
+    std::string out;
+    async_serde_core::attempt begun = core->read(record, &out);
+    return core->complete(out, begun, async::untimed_tail<A, B, Token...>(failure, token));
+  }
+
+  /// Like async_to_json, for the record's key.
+  /// `async_key_to_json(record, [error&], [token])` completes with `void(error_code, std::string)`.
+  template <class... Token, class A = async::omitted, class B = async::omitted>
+  auto async_key_to_json(const record_view& record, A&& failure = {}, B&& token = {}) {
+    const std::shared_ptr<const async_serde_core> core = json_core(record.topic(), true);
+    std::string out;
+    async_serde_core::attempt begun = core->read(record, &out);
+    return core->complete(out, begun, async::untimed_tail<A, B, Token...>(failure, token));
+  }
+
  private:
   friend class async_serde_core;
 
@@ -126,7 +234,10 @@ class async_client {
   static void start_list_versions(const engine_ptr&, async::result_handler<std::vector<std::int32_t>>, error*,
                                   std::string subject);
 
+  std::shared_ptr<const async_serde_core> json_core(std::string_view topic, bool is_key);
+
   engine_ptr engine_;
+  std::shared_ptr<json_states<const async_serde_core>> json_;
 };
 
 }  // namespace kafka::registry

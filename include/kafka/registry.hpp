@@ -17,13 +17,17 @@
 #include <kafka/language.hpp>
 #include <kafka/log.hpp>
 #include <kafka/properties.hpp>
+#include <kafka/record.hpp>
 #include <kafka/schema_frame.hpp>
 #include <kafka/secret.hpp>
 #include <kafka/security.hpp>
 
 namespace kafka::registry {
+template <class State>
+class json_states;
+class serde_state;
 class threaded_engine;
-}
+}  // namespace kafka::registry
 
 KAFKA_BEGIN_EXPORTS
 namespace kafka::registry {
@@ -212,8 +216,21 @@ class client {
   [[nodiscard]] std::vector<std::int32_t> list_versions(std::string subject, error& failure,
                                                         const std::stop_token& stop = {});
 
+  /// The value of any Avro or JSON record as one line of JSON, as `kafka-cli consume` prints it. The first call for
+  /// each topic and schema id queries the registry. Fails like basic_serde::deserialize, so check `is_null()` first,
+  /// and with unsupported_feature for Protobuf.
+  [[nodiscard]] std::string to_json(const record_view& record, const std::stop_token& stop = {});
+  [[nodiscard]] std::string to_json(const record_view& record, error& failure, const std::stop_token& stop = {});
+
+  /// Like to_json, for the record's key.
+  [[nodiscard]] std::string key_to_json(const record_view& record, const std::stop_token& stop = {});
+  [[nodiscard]] std::string key_to_json(const record_view& record, error& failure, const std::stop_token& stop = {});
+
  private:
+  std::string part_to_json(const record_view& record, bool is_key, error& failure, const std::stop_token& stop);
+
   std::shared_ptr<threaded_engine> engine_;
+  std::shared_ptr<json_states<serde_state>> json_;
 };
 
 }  // namespace kafka::registry

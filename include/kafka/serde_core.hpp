@@ -21,10 +21,6 @@
 #include <kafka/registry.hpp>
 #include <kafka/schema_frame.hpp>
 
-namespace kafka::registry {
-class serde_state;
-}
-
 KAFKA_BEGIN_EXPORTS
 namespace kafka::registry {
 
@@ -150,12 +146,19 @@ struct serde_format {
   std::function<writer(const registry::schema_ptr& written, error& failure)> make_writer = {};
   /// Also for a type that C++ cannot copy.
   std::function<void(const void* from, void* to, error& failure)> copy = {};
+  /// Whether make_reader also gets schemas of another `type`.
+  bool reads_any_type = false;
 };
+
+/// Reads into a std::string, for registry::client::to_json. It cannot write.
+[[nodiscard]] serde_format json_text_format(bool is_key);
 
 /// The calls of basic_serde without their type. They clear `failure` first.
 class serde_core {
  public:
   serde_core(registry::client& schemas KAFKA_BORROWED, const registry::serde_config& settings, serde_format format);
+  serde_core(registry::client& schemas KAFKA_BORROWED, std::shared_ptr<registry::serde_state> state) noexcept
+      : schemas_(&schemas), state_(std::move(state)) {}
   serde_core(const serde_core&) = default;
   serde_core& operator=(const serde_core&) = default;
 

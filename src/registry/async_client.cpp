@@ -6,6 +6,7 @@
 #include "base/construct.hpp"
 #include "client/async/async_operation.hpp"
 #include "registry/engine.hpp"
+#include "registry/json_states.hpp"
 
 namespace kafka::registry {
 
@@ -29,7 +30,8 @@ boost::asio::any_io_executor executor_of(const engine& of) noexcept {
 }
 
 async_client::async_client(const boost::asio::any_io_executor& executor, const config& settings)
-    : engine_(std::make_shared<engine>(kafka::client::make_strand_on(executor), settings)) {}
+    : engine_(std::make_shared<engine>(kafka::client::make_strand_on(executor), settings)),
+      json_(std::make_shared<json_states<const async_serde_core>>()) {}
 std::optional<async_client> async_client::create(const boost::asio::any_io_executor& executor, const config& settings,
                                                  error& failure) {
   return construct_or_report<async_client>(failure, executor, settings);
@@ -38,6 +40,7 @@ async_client::async_client(async_client&&) noexcept = default;
 async_client& async_client::operator=(async_client&& other) noexcept {
   async_client ending(std::move(other));
   engine_.swap(ending.engine_);
+  json_.swap(ending.json_);
   return *this;
 }
 async_client::~async_client() {

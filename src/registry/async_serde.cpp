@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include <kafka/async_serde.hpp>
+#include <kafka/async_registry.hpp>
 
 #include <functional>
 #include <map>
@@ -8,6 +8,7 @@
 
 #include "client/async/async_operation.hpp"
 #include "registry/engine.hpp"
+#include "registry/json_states.hpp"
 #include "registry/serde_state.hpp"
 
 namespace kafka::registry {
@@ -151,6 +152,12 @@ void async_serde_core::finish(async::plain_handler done, attempt begun, std::sha
     engine_->post(
         [flights = flights_, id = begun.rest->id, who, resume](engine& on) { flights->join(on, id, who, resume); });
     return who;
+  });
+}
+
+std::shared_ptr<const async_serde_core> async_client::json_core(std::string_view topic, bool is_key) {
+  return json_->of(topic, is_key, [this](const serde_config& settings) {
+    return std::make_shared<const async_serde_core>(*this, settings, kafka::client::json_text_format(settings.is_key));
   });
 }
 

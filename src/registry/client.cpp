@@ -8,6 +8,7 @@
 #include "client/runtime/system_resources.hpp"
 #include "io/loop.hpp"
 #include "registry/engine.hpp"
+#include "registry/json_states.hpp"
 #include "system/thread.hpp"
 
 namespace kafka::registry {
@@ -83,7 +84,8 @@ auto or_throw(const Call& make) {
 
 client::client(const config& settings)
     : engine_(bound_to_process(
-          kafka::client::with_system_resources([&] { return std::make_shared<threaded_engine>(settings); }))) {}
+          kafka::client::with_system_resources([&] { return std::make_shared<threaded_engine>(settings); }))),
+      json_(std::make_shared<json_states<serde_state>>()) {}
 std::optional<client> client::create(const config& settings, error& failure) {
   return construct_or_report<client>(failure, settings);
 }

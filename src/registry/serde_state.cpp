@@ -69,7 +69,7 @@ plan_ptr serde_state::prepare_reader(const schema_id& id, const asker& ask, erro
   if (failure == errc::schema_not_found) failure = failure.about_record();
   if (!written) return nullptr;
   serde_plan made{.id = id};
-  if (written->schema.type != format.type) {
+  if (written->schema.type != format.type && !format.reads_any_type) {
     const std::string found = "data of the " + std::string(to_string(written->schema.type)) + " schema " + id.str();
     failure = kafka::client::unexpected_record(client_errc::incompatible_record, format.type_name, found);
   } else if (const auto rule = std::ranges::find_if(written->rules, kafka::client::changes_on_reading);

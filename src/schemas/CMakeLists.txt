@@ -21,6 +21,7 @@ kafka_sources(asio_kafka_registry_typed_fast GROUP typed
   typed/shapes.cpp
   typed/typed_format.cpp
   typed/value_error.cpp)
+kafka_sources(asio_kafka_registry_typed_fast GROUP json_text typed/json_text_format.cpp)
 kafka_sources(asio_kafka_registry_typed_fast GROUP typed_avro
   typed/avro_decoder.cpp
   typed/avro_encoder.cpp

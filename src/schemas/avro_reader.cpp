@@ -159,4 +159,9 @@ void append_avro_as_json(std::string& out, const avro_type& type, std::string_vi
   avro_reader(out, payload, keeps_branches).read_all(type);
 }
 
+void append_avro_payload_as_json(std::string& out, const avro_type& type, std::string_view payload, bool is_key) {
+  if (type.is == avro_type::kind::bytes) return append_avro_bytes(out, type, payload);
+  append_avro_as_json(out, type, payload, is_key);
+}
+
 }  // namespace kafka::schemas

@@ -14,4 +14,8 @@ namespace kafka::schemas {
 void append_avro_as_json(std::string& out, const avro_type& type, std::string_view payload,
                          bool keeps_branches = false);
 
+/// The same for the whole key or value of a record. Confluent's serializers write one of type bytes without its length.
+/// The JSON of a key keeps even those differences between values that only their bytes show.
+void append_avro_payload_as_json(std::string& out, const avro_type& type, std::string_view payload, bool is_key);
+
 }  // namespace kafka::schemas

@@ -235,6 +235,59 @@ TEST_CASE_METHOD(serde_server,
   }
 }
 
+TEST_CASE_METHOD(serde_server, "to_json converts any Avro or JSON record, blocking or not, and asks once for each id") {
+  const std::int32_t numbers = cluster.register_schema("numbers", R"(["int","long"])");
+  const std::int32_t text = cluster.register_schema("text", "{}", "JSON");
+  const std::int32_t message = cluster.register_schema("message", "message M {}", "PROTOBUF");
+  REQUIRE(cluster.register_schema(":.eu:notes-value", R"("string")") == first);
+  struct conversion {
+    std::string topic;
+    std::optional<std::string> data;
+    std::string value;
+    std::string key = value;
+  };
+  const std::vector<conversion> conversions{{"sales", framed(first, "\6"), R"({"cents":3})"},
+                                            {"sales", framed(first, "\4"), R"({"cents":2})"},
+                                            {"sales", framed(numbers, "\2\2"), "1", R"({"long":1})"},
+                                            {"sales", framed(text, "{ \"a\" :\n1.50 }"), R"({"a":1.50})"},
+                                            {"sales", framed(text, "{"), "malformed_record"},
+                                            {"sales", framed(first, "\6\6"), "malformed_record"},
+                                            {"sales", "plain", "malformed_record"},
+                                            {"sales", std::nullopt, "incompatible_record"},
+                                            {"sales", framed(message, "\0"s), "unsupported_feature"},
+                                            {"notes", framed(first, "\2x"), R"("x")", "malformed_record"}};
+  producer writer({.bootstrap_servers = cluster.bootstrap_servers()});
+  consumer reader({.bootstrap_servers = cluster.bootstrap_servers()});
+  cluster.create_topic("sales");
+  cluster.create_topic("notes");
+  reader.assign_topics({"sales", "notes"}, position::oldest());
+  client schemas(settings());
+  asio::io_context context;
+  async_client waiting(context.get_executor(), settings());
+  for (const conversion& each : conversions) {
+    writer.send(each.topic, bytes_view(each.data), bytes_view(each.data));
+    writer.flush();
+    const records polled = reader.poll(30s);
+    REQUIRE(polled.size() == 1);
+    const record_view record = *polled.begin();
+    error failure;
+    const auto outcome = [&](const std::string& json) {
+      const std::string what = failure.what();
+      return failure ? json + what.substr(0, what.find_first_of(": ")) : json;
+    };
+    const auto awaited = [&](std::future<std::string> result) {
+      context.restart();
+      context.run();
+      return outcome(failure ? "" : result.get());
+    };
+    CHECK(outcome(schemas.to_json(record, failure)) == each.value);
+    CHECK(outcome(schemas.key_to_json(record, failure)) == each.key);
+    CHECK(awaited(waiting.async_to_json(record, failure, asio::use_future)) == each.value);
+    CHECK(awaited(asio::co_spawn(context, waiting.async_key_to_json(record, failure), asio::use_future)) == each.key);
+  }
+  CHECK(requests("/schemas/ids/" + std::to_string(first) + "?subject=sales-value") == 2);
+}
+
 TEST_CASE_METHOD(serde_server, "threads share a serde, also with more ids than its table holds") {
   constexpr std::int32_t ids = 300;
   const auto schema_at = [](int at) { return R"({"maximum":)" + std::to_string(at) + '}'; };

@@ -13,6 +13,11 @@ std::string quoted_name(std::string_view name) {
   return out;
 }
 
+std::string reading_context(const std::string& type_name, const registry::registered_schema& written) {
+  const registry::schema_id id{written.id, written.id < 0 ? written.guid : uuid()};
+  return "reading " + type_name + " from schema " + id.str();
+}
+
 client::local_schemas local_schemas_of(registry::schema_type type, const std::string& name, const std::string& text,
                                        const registry::serde_config& settings) {
   client::local_schemas out;

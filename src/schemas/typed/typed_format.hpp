@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include <kafka/serde_core.hpp>
 
@@ -19,6 +20,21 @@ namespace kafka::schemas {
 /// The schema and its references, each with those that it mentions.
 [[nodiscard]] client::local_schemas local_schemas_of(registry::schema_type type, const std::string& name,
                                                      const std::string& text, const registry::serde_config& settings);
+
+/// How the errors of a reader begin.
+[[nodiscard]] std::string reading_context(const std::string& type_name, const registry::registered_schema& written);
+
+/// Turns what `read(payload, to)` throws into an error.
+template <class Read>
+client::serde_format::reader guarded_reader(std::string context, Read read) {
+  return [context = std::move(context), read = std::move(read)](const registry::frame& from, void* to, error& failure) {
+    try {
+      read(from.payload, to);
+    } catch (...) {
+      failure = caught_error(client_errc::malformed_record, context);
+    }
+  };
+}
 
 /// Codec is made from a shape, the settings and `more`. It has `type`, `serde_name`, `own_schemas` and `record_name`.
 /// Its `reader` and `writer` take a registered schema, and return functions that may throw. A format that has rules for
@@ -57,16 +73,11 @@ client::serde_format make_typed_format(type_shape::describer type, const registr
   }
   out.copy = [shapes](const void* from, void* to, error& failure) { copy_value(shapes->root(), from, to, failure); };
   out.make_reader = [codec, name](const registry::schema_ptr& written, error& problem) -> client::serde_format::reader {
-    const std::string context = "reading " + name + " from schema " +
-                                registry::schema_id{written->id, written->id < 0 ? written->guid : uuid()}.str();
+    const std::string context = reading_context(name, *written);
     try {
-      return [codec, context, read = codec->reader(written)](const registry::frame& from, void* to, error& failure) {
-        try {
-          read(from.payload, to);
-        } catch (...) {
-          failure = caught_error(client_errc::malformed_record, context);
-        }
-      };
+      // The plan points into the codec.
+      return guarded_reader(
+          context, [codec, read = codec->reader(written)](std::string_view payload, void* to) { read(payload, to); });
     } catch (...) {
       problem = caught_error(client_errc::invalid_config, context);
       return {};
