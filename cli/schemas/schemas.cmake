@@ -4,6 +4,8 @@ set(KAFKA_WITH_PROTOBUF AUTO CACHE STRING "Protobuf in kafka-cli: ON (required),
 set_property(CACHE KAFKA_WITH_PROTOBUF PROPERTY STRINGS AUTO ON OFF)
 
 kafka_sources(kafka_cli_parts GROUP schemas schemas/payload_codec.cpp schemas/schema_files.cpp)
+kafka_sources(kafka_cli_parts GROUP cpp_headers
+  schemas/cpp/defaults.cpp schemas/cpp/definitions.cpp schemas/cpp/header.cpp schemas/cpp/reserved_names.cpp schemas/cpp/source_text.cpp)
 
 set(KAFKA_HAVE_PROTOBUF OFF)
 set(why "KAFKA_WITH_PROTOBUF=${KAFKA_WITH_PROTOBUF}")

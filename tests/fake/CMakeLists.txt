@@ -182,6 +182,14 @@ endif()
 
 kafka_add_test(fake_serdes SOURCES serde_test.cpp LIBS asio_kafka_registry)
 
+if(TARGET kafka-cli AND NOT CMAKE_CROSSCOMPILING)
+  add_custom_command(OUTPUT generated_headers/test.cpp DEPENDS kafka-cli generated_headers.py
+    COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_LIST_DIR}/generated_headers.py" $<TARGET_FILE:kafka-cli> generated_headers VERBATIM)
+  kafka_add_test(fake_generated_headers SOURCES generated_headers_test.cpp APART "${CMAKE_CURRENT_BINARY_DIR}/generated_headers/test.cpp"
+    LIBS asio_kafka_registry)
+  kafka_trust_strings(fake_generated_headers)
+endif()
+
 # For integration/schemas_test.py.
 add_executable(typed_serde_program typed_serde_program.cpp)
 set_target_properties(typed_serde_program PROPERTIES CXX_EXTENSIONS OFF)

@@ -379,6 +379,21 @@ class Listing(SchemaTest):
             "subject": "carts", "version": 1, "id": 2, "guid": str(self.registry.guid_of(2)), "type": "AVRO", "schema": json.dumps(CART),
             "references": [{"name": "shop.Item", "subject": "shop.Item", "version": 1}]})
 
+    def test_show_prints_a_cpp_header_only_for_avro(self):
+        self.registry.add("shop.Item", ITEM)
+        self.registry.add("carts", CART, references=["shop.Item"])
+        header = self.out("schemas", "show", "carts", "--cpp", *self.url)
+        self.assertIn(b"struct Item {", header)
+        files = ("--schema-file", self.file("item.avsc", ITEM), "--schema-file", self.file("cart.avsc", CART))
+        self.assertEqual(self.out("schemas", "show", "--cpp", *files), header)
+        self.registry.add("note-ids", '"long"')
+        self.assertIn(b"struct NoteIds {\n  std::int64_t value = {};", self.out("schemas", "show", "note-ids", "--cpp", *self.url))
+        for kind, told in (("JSON", "this one is a JSON Schema"), ("PROTOBUF", "protoc")):
+            self.registry.add(kind, "{}", kind)
+            self.assertIn(told, self.run_cli("schemas", "show", kind, "--cpp", *self.url, code=1)[1])
+        self.assertIn("requires --cpp", self.run_cli("schemas", "show", *files, code=2)[1])
+        self.run_cli("schemas", "show", "carts", "--cpp", "--json", *self.url, code=2)
+
 
 class Protobuf(SchemaTest):
     def add_order(self):

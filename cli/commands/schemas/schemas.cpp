@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <filesystem>
+
 #include "cli/commands/commands.hpp"
 #include "cli/commands/schemas/schema_options.hpp"
+#include "cli/schemas/cpp/header.hpp"
 #include "cli/schemas/protobuf.hpp"
+#include "cli/schemas/schema_files.hpp"
 #include "cli/text/escapes.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/table.hpp"
@@ -16,7 +20,9 @@ struct schemas_options {
   std::optional<std::string> subject = {};
   std::optional<std::string> version = {};
   std::optional<std::string> id = {};
+  std::vector<std::string> files = {};
   bool json = false;
+  bool cpp = false;
 };
 
 constexpr const char* schemas_examples =
@@ -24,6 +30,7 @@ constexpr const char* schemas_examples =
     "  kafka-cli schemas list --registry http://localhost:8081\n"
     "  kafka-cli schemas list orders-value --registry http://localhost:8081  the versions of a subject\n"
     "  kafka-cli schemas show orders-value --registry http://localhost:8081 > orders.avsc\n"
+    "  kafka-cli schemas show orders-value --cpp --registry http://localhost:8081 > orders.hpp\n"
     "  kafka-cli schemas show --schema-id 7 --json --registry http://localhost:8081\n";
 
 std::optional<std::int64_t> unless_negative(std::int32_t number) {
@@ -73,13 +80,23 @@ void append_schema_object(std::string& out, const registry::registered_schema& o
 }
 
 void show_schema(const schemas_options& options, context& work) {
+  std::string& out = work.out.text;
+  if (!options.files.empty()) {
+    if (!options.cpp) throw usage_error("--schema-file requires --cpp");
+    const std::string name = std::filesystem::path(options.files.back()).stem().string();
+    out += cpp_header_for(read_schema_files({options.files}), name);
+    return;
+  }
   if (!options.subject && !options.id) throw usage_error("schemas show requires a subject or --schema-id");
   registry_session session(options.cluster, options.registry, work.interrupted);
   const registry::schema_ptr one = session.ask([&](registry::client& from, const std::stop_token& stop) {
     return options.id ? from.by_id(schema_id_of(*options.id), stop)
                       : from.by_subject(*options.subject, schema_version_of(options.version), stop);
   });
-  std::string& out = work.out.text;
+  if (options.cpp) {
+    out += cpp_header_for(*one, one->subject);
+    return;
+  }
   if (options.json) {
     append_schema_object(out, *one);
     if (work.out.is_terminal()) escape_controls(out, 0);
@@ -112,9 +129,19 @@ void declare_schemas(command_set& program) {
   const option subject = show.add("SUBJECT", shown->subject, "The subject");
   const option version =
       show.add("--schema-version", shown->version, "The version of the subject: a number, or latest (the default)");
-  show.add("--schema-id", shown->id, "Print the schema with this ID or GUID").excludes(subject).excludes(version);
+  const option id = show.add("--schema-id", shown->id, "Print the schema with this ID or GUID");
+  id.excludes(subject).excludes(version);
+  show.repeatable("--schema-file", shown->files,
+                  "With --cpp, read this .avsc file instead of a registry. Repeat the option for files that use each "
+                  "other, with the main one last.")
+      .excludes(subject)
+      .excludes(version)
+      .excludes(id);
   declare_registry(show, shown->registry, false);
-  show.flag("--json", shown->json, "Print a JSON object with subject, version, ID, type, schema and references");
+  const option json =
+      show.flag("--json", shown->json, "Print a JSON object with subject, version, ID, type, schema and references");
+  show.flag("--cpp", shown->cpp, "Print a C++ header with the structs of an Avro schema, for avro_serde")
+      .excludes(json);
   show.runs(show_schema, shown);
 }
 
