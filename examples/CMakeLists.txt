@@ -152,6 +152,7 @@ if(KAFKA_BUILD_TESTS AND TARGET kafka-cli AND NOT WIN32 AND NOT CMAKE_CROSSCOMPI
     ENVIRONMENT KAFKA_EXAMPLE=$<TARGET_FILE:example_avro_registry>)
 endif()
 kafka_example(enrich_orders ASIO SERVICE Enrichment LIBS asio_kafka::registry)
+kafka_example(change_sink ASIO SERVICE ChangeSink LIBS asio_kafka::registry)
 kafka_example(order_service ASIO SERVICE OrderService LIBS asio_kafka::registry)
 
 # The tutorial.

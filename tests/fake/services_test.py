@@ -710,6 +710,30 @@ class Enrichment(ServiceTest):
         self.assertEqual(self.cli("consume", "orders-dlt", "-q", "-e", "-f", "%k"), "0")
 
 
+class ChangeSink(ServiceTest):
+    topic = "customers"
+    cluster_options = ("--registry",)
+    schema = Path(__file__).parents[2] / "examples/customers.avsc"
+
+    def test_changes_are_applied_and_tombstones_skipped(self):
+        row = {"id": 7, "name": "Ada", "class": "gold", "credit": 250000000.25, "joined": 1767225600000000}
+        changes = ({"op": "c", "after": row}, {"op": "d", "before": row}, "", {"op": "t"})
+        encoded = ("-q", "--registry", self.url, "--register", "--schema-file")
+        self.cli("produce", "customers", "-k", "7", "-Z", *encoded, self.schema, stdin="\n".join(each and json.dumps(each) for each in changes))
+        self.cli("topics", "create", "notes")
+        Path(self.folder, "note.avsc").write_text('{"type": "array", "items": "string"}')
+        self.cli("produce", "notes", *encoded, Path(self.folder, "note.avsc"), "-v", '["hi"]')
+        service = self.launch(SERVICE, self.brokers, self.url, "notes")
+        lines = [service.stdout.readline().strip() for _ in range(4)]
+        lines.remove('notes: ["hi"]')
+        self.assertEqual(lines, ["upsert 7: Ada, gold, credit 250000000.25, since 2026", "delete 7", "delete all"])
+        self.end(service)
+
+    def test_the_header_is_what_kafka_cli_prints(self):
+        printed = subprocess.check_output([CLI, "schemas", "show", "--schema-file", self.schema, "--cpp"], text=True, timeout=PATIENCE)
+        self.assertEqual(self.schema.with_suffix(".hpp").read_text().partition("// clang-format off\n")[2], printed)
+
+
 class OrderService(ServiceTest):
     """Orders are written by kafka-cli, with a schema that has more fields than the service's struct."""
 
