@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.apache.avro.Schema;
+import org.apache.avro.generic.GenericData;
+import org.apache.avro.generic.GenericDatumReader;
+import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.EncoderFactory;
 import org.apache.avro.specific.SpecificData;
@@ -100,6 +103,25 @@ public class Peers {
     measure(name, "JSON decode", text.length, decode);
   }
 
+  /** The generic reader and the JSON encoder, which leaves logical types as they are. */
+  static void measureToJson(String name) throws Exception {
+    Schema schema = new Schema.Parser().parse(new File(name + ".avsc"));
+    var model = new GenericData().setFastReaderEnabled(true);
+    var readers = Map.of(1, new GenericDatumReader<>(schema, schema, model));
+    var writer = new GenericDatumWriter<>(schema, model);
+    byte[] framed = Files.readAllBytes(Path.of(name + ".bin"));
+    var decoder = DecoderFactory.get().binaryDecoder(framed, null);
+    var out = new ByteArrayOutputStream();
+    var encoder = EncoderFactory.get().jsonEncoder(schema, out);
+    measure(name, "Avro to JSON", framed.length, () -> {
+      var in = DecoderFactory.get().binaryDecoder(framed, 5, framed.length - 5, decoder);
+      out.reset();
+      writer.write(readers.get(ByteBuffer.wrap(framed).getInt(1)).read(null, in), encoder);
+      encoder.flush();
+      return out.toByteArray();
+    });
+  }
+
   public static void main(String[] arguments) throws Exception {
     if (arguments.length == 0) {
       System.out.println("Java " + Runtime.version().feature() + ", Jackson " + new ObjectMapper().version());
@@ -107,5 +129,6 @@ public class Peers {
     }
     measureAvro(arguments[0]);
     measureJson(arguments[0]);
+    measureToJson(arguments[0]);
   }
 }

@@ -80,6 +80,11 @@ def write_all() -> None:
     write("Series", {"sensor": "string", "times": array("long"), "values": array("double"), "labels": array("string")}, {},
           {"sensor": "hall-7/line-2/press", "times": [1795508130250 + 20 * at for at in range(1000)],
            "values": [round(draw.uniform(1, 500), 3) for _ in range(1000)], "labels": [f"step-{at}" for at in range(100)]}, {})
+    for count in (50, 500):
+        columns = {f"column{at}": ["null", "string" if at % 2 else "long"] for at in range(count)}
+        events = [record(f"Event{at}", {"id": "long"}) for at in range(count)]
+        Path(f"Fields{count}.avsc").write_text(json.dumps(record("Wide", columns)))
+        Path(f"Branches{count}.avsc").write_text(json.dumps(record("Wide", {"event": events})))
 
 
 def print_table(path: str) -> None:
@@ -87,10 +92,11 @@ def print_table(path: str) -> None:
     for line in Path(path).read_text().splitlines():
         who, name, what, time = line.split("\t")
         runs.setdefault((name, what), {}).setdefault(who, []).append(float(time))
-    print("| record | nanoseconds to | asio-kafka | Java | ratio | Avro C++ | ratio |\n|---|---|--:|--:|--:|--:|--:|")
+    print("| record | nanoseconds to | asio-kafka | Java | ratio | Avro C++ | ratio | generated struct | ratio |\n|---|---|" + "--:|" * 7)
     for (name, what), times in runs.items():
         median = {who: statistics.median(each) for who, each in times.items()}
-        peers = (f"{median[who]:,.0f} | {median['ours'] / median[who]:.2f}" if who in median else " | " for who in ("Java", "Avro C++"))
+        peers = (f"{median[who]:,.0f} | {median['ours'] / median[who]:.2f}" if who in median else " | "
+                 for who in ("Java", "Avro C++", "generated"))
         print(f"| {name} | {what} | {median['ours']:,.0f} | {' | '.join(peers)} |")
 
 
