@@ -154,12 +154,6 @@ char* write_avro_time(char* end, const avro_type& type, std::int64_t value) noex
   return end;
 }
 
-void append_avro_time(std::string& out, const avro_type& type, std::int64_t value) {
-  char text[avro_time_length_max];
-  char* const end = write_avro_time(text, type, value);
-  end ? void(out.append(text, end)) : append_json_integer(out, value);
-}
-
 std::optional<std::int64_t> parse_avro_time(const avro_type& type, std::string_view text) {
   using enum avro_type::logic;
   constexpr std::size_t date_size = 10;

@@ -21,8 +21,6 @@ inline constexpr std::size_t avro_time_length_max = 40;
 
 /// Writes a JSON string in ISO 8601, and returns its end. Null if the time is outside the years 0 to 9999, or the day.
 [[nodiscard]] char* write_avro_time(char* to, const avro_type& type, std::int64_t value) noexcept;
-/// Appends that string, or else the number.
-void append_avro_time(std::string& out, const avro_type& type, std::int64_t value);
 /// Empty if the text is no such time, or is more precise than the type.
 [[nodiscard]] std::optional<std::int64_t> parse_avro_time(const avro_type& type, std::string_view text);
 

@@ -16,16 +16,17 @@ namespace {
 
 class avro_reader {
  public:
-  avro_reader(std::string& out, std::string_view payload, bool keeps_branches)
-      : out_(out),
-        in_(payload),
+  avro_reader(std::string_view payload, bool keeps_branches)
+      : in_(payload),
         keeps_branches_(keeps_branches),
         // Nulls and empty records take no bytes, so the payload alone does not limit the output.
-        out_max_(out.size() + (std::size_t{1} << 20U) + 1000 * std::min<std::size_t>(payload.size(), 255U << 10U)) {}
+        out_max_((std::size_t{1} << 20U) + 1000 * std::min<std::size_t>(payload.size(), 255U << 10U)) {}
 
-  void read_all(const avro_type& type) {
+  /// The text lives as long as this object.
+  std::string_view read_all(const avro_type& type) {
     read(type, 0);
     in_.expect_end();
+    return out_.view();
   }
 
  private:
@@ -33,24 +34,22 @@ class avro_reader {
     using enum avro_type::kind;
     switch (type.is) {
       case null:
-        out_ += "null";
-        return;
+        return out_.append("null");
       case boolean:
-        out_ += in_.take_boolean() ? "true" : "false";
-        return;
+        return in_.take_boolean() ? out_.append("true") : out_.append("false");
       case int32:
       case int64:
         return read_integer(type);
       case float32:
         return append_real(in_.take_real<float>());
       case float64:
-        return append_real(in_.take_real<double>());
+        return append_double(in_.take_real<double>());
       case string:
         return read_string();
       case bytes:
-        return append_avro_bytes(out_, type, in_.take_bytes());
+        return append_bytes(type, in_.take_bytes());
       case fixed:
-        return append_avro_bytes(out_, type, in_.take_fixed(type.size));
+        return append_bytes(type, in_.take_fixed(type.size));
       case enumeration:
         append_json_string(out_, type.symbols[in_.take_symbol(type.symbols.size())]);
         return;
@@ -66,20 +65,33 @@ class avro_reader {
 
   void read_integer(const avro_type& type) {
     const std::int64_t value = type.is == avro_type::kind::int32 ? in_.take_int() : in_.take_long();
-    is_time(type) ? append_avro_time(out_, type, value) : append_json_integer(out_, value);
+    append_up_to<avro_time_length_max>(out_, [&](char* at) {
+      char* const end = is_time(type) ? write_avro_time(at, type, value) : nullptr;
+      return end ? end : std::to_chars(at, at + avro_time_length_max, value).ptr;
+    });
   }
 
   template <class Real>
   void append_real(Real value) {
-    if (!std::isfinite(value)) {
-      out_ += std::isnan(value) ? R"("NaN")" : value > 0 ? R"("Infinity")" : R"("-Infinity")";
-      return;
-    }
+    if (!std::isfinite(value))
+      return out_.append(std::isnan(value) ? R"("NaN")" : value > 0 ? R"("Infinity")" : R"("-Infinity")");
     char digits[32];
     const std::string_view text(digits, std::to_chars(digits, digits + sizeof digits, value).ptr);
-    out_ += text;
+    out_.append(text);
     // In a union, it would otherwise be read as an integer.
-    if (std::ranges::none_of(text, [](char one) { return one == '.' || one == 'e'; })) out_ += ".0";
+    if (std::ranges::none_of(text, [](char one) { return one == '.' || one == 'e'; })) out_.append(".0");
+  }
+
+  void append_double(double value) {
+    // The shortest text of a round number has an exponent.
+    const bool may_be_round = std::abs(value) >= 1e5 && std::trunc(value) == value;
+    if (may_be_round || !append_short_double(out_, value)) append_real(value);
+  }
+
+  void append_bytes(const avro_type& type, std::string_view bytes) {
+    scratch_.clear();
+    append_avro_bytes(scratch_, type, bytes);
+    out_.append(scratch_);
   }
 
   void read_string() {
@@ -93,33 +105,33 @@ class avro_reader {
 
   /// Ends an array or object, each of whose items was followed by a comma.
   void close(char bracket) {
-    if (out_.back() == ',') out_.pop_back();
-    out_ += bracket;
+    if (out_.view().back() == ',') out_.advance_to(out_.room(0) - 1);
+    out_.push_back(bracket);
   }
 
   void read_record(const avro_type& type, std::size_t depth) {
-    out_ += '{';
+    out_.push_back('{');
     for (const avro_type::field& each : type.fields) {
       check_limits(depth);
-      out_ += each.json_name;
+      out_.append(each.json_name);
       read(*each.type, depth);
-      out_ += ',';
+      out_.push_back(',');
     }
     close('}');
   }
 
   void read_blocks(const avro_type& type, std::size_t depth) {
     const bool is_map = type.is == avro_type::kind::map;
-    out_ += is_map ? '{' : '[';
+    out_.push_back(is_map ? '{' : '[');
     while (const std::uint64_t count = in_.take_block()) {
       for (std::uint64_t left = count; left > 0; --left) {
         check_limits(depth);
         if (is_map) {
           read_string();
-          out_ += ':';
+          out_.push_back(':');
         }
         read(*type.items, depth);
-        out_ += ',';
+        out_.push_back(',');
       }
     }
     close(is_map ? '}' : ']');
@@ -129,25 +141,27 @@ class avro_reader {
     const std::size_t index = in_.take_branch(type.branches.size());
     const avro_type::branch& branch = type.branches[index];
     const std::size_t begin = out_.size();
-    if (branch.shown == avro_type::display::wrapped) append_wrapper(out_, *branch.type);
+    if (branch.shown == avro_type::display::wrapped) append_wrapper(*branch.type);
     read(*branch.type, depth);
     if (branch.shown == avro_type::display::plain) return;
     if (branch.shown == avro_type::display::checked) {
-      if (!needs_wrapping(type, index, std::string_view(out_).substr(begin), keeps_branches_)) return;
-      std::string wrapper;
-      append_wrapper(wrapper, *branch.type);
-      out_.insert(begin, wrapper);
+      if (!needs_wrapping(type, index, out_.view().substr(begin), keeps_branches_)) return;
+      scratch_ = out_.view().substr(begin);
+      out_.advance_to(out_.room(0) - scratch_.size());
+      append_wrapper(*branch.type);
+      out_.append(scratch_);
     }
-    out_ += '}';
+    out_.push_back('}');
   }
 
-  static void append_wrapper(std::string& out, const avro_type& type) {
-    out += '{';
-    append_json_string(out, type.name);
-    out += ':';
+  void append_wrapper(const avro_type& type) {
+    out_.push_back('{');
+    append_json_string(out_, type.name);
+    out_.push_back(':');
   }
 
-  std::string& out_;
+  output_buffer out_;
+  std::string scratch_;
   avro_input in_;
   bool keeps_branches_;
   std::size_t out_max_;
@@ -156,7 +170,7 @@ class avro_reader {
 }  // namespace
 
 void append_avro_as_json(std::string& out, const avro_type& type, std::string_view payload, bool keeps_branches) {
-  avro_reader(out, payload, keeps_branches).read_all(type);
+  out += avro_reader(payload, keeps_branches).read_all(type);
 }
 
 void append_avro_payload_as_json(std::string& out, const avro_type& type, std::string_view payload, bool is_key) {

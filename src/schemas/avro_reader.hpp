@@ -10,7 +10,7 @@ namespace kafka::schemas {
 
 /// Appends the JSON of one value in Avro's binary encoding, which must take all of `payload`. Throws schema_error if it
 /// does not fit the type, is deeper than avro_depth_max, or if its JSON would be larger than 1 MiB plus 1,000 times the
-/// payload, or than 256 MiB. `out` may then have gained any text. For `keeps_branches`, see needs_wrapping.
+/// payload, or than 256 MiB. For `keeps_branches`, see needs_wrapping.
 void append_avro_as_json(std::string& out, const avro_type& type, std::string_view payload,
                          bool keeps_branches = false);
 

@@ -79,20 +79,8 @@ class json_encoder {
     if (std::none_of(begin, end, [](char one) { return one == '.' || one == 'e'; })) out_.append(".0");
   }
 
-  /// Most numbers have few digits after the point, and these are much quicker to write as two integers.
   void write_double(double value) {
-    const double size = std::abs(value);
-    const std::int64_t millionths = size >= 1e-3 && size < 1e9 ? static_cast<std::int64_t>(size * 1e6 + 0.5) : -1;
-    if (static_cast<double>(millionths) / 1e6 != size) return write_real(value);
-    append_up_to<20>(out_, [&](char* at) {
-      if (value < 0) *at++ = '-';
-      char* const point = std::to_chars(at, at + 10, static_cast<std::uint32_t>(millionths / 1'000'000)).ptr;
-      // The leading 1 keeps the zeros after it, and then gives way to the point.
-      at = std::to_chars(point, point + 7, static_cast<std::uint32_t>(1'000'000 + millionths % 1'000'000)).ptr;
-      *point = '.';
-      while (at > point + 2 && at[-1] == '0') --at;
-      return at;
-    });
+    if (!append_short_double(out_, value)) write_real(value);
   }
 
   void write_time(const json_step& how, std::int64_t value) {

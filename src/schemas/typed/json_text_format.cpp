@@ -19,10 +19,7 @@ client::serde_format::reader avro_text_reader(const registry::registered_schema&
   const auto types = std::make_shared<avro_schema>();
   const avro_type& root = types->add_with_references(written);
   return guarded_reader(std::move(context), [types, &root, is_key](std::string_view payload, void* to) {
-    std::string& out = *static_cast<std::string*>(to);
-    // Room for the names of a usual record, so that the text is allocated once.
-    out.reserve(2 * payload.size() + 24 * root.fields.size());
-    append_avro_payload_as_json(out, root, payload, is_key);
+    append_avro_payload_as_json(*static_cast<std::string*>(to), root, payload, is_key);
   });
 }
 

@@ -32,6 +32,12 @@ std::string logical(const std::string& type, const std::string& name, const std:
   return R"({"type":")" + type + R"(","logicalType":")" + name + '"' + more + '}';
 }
 
+TEST_CASE("an Avro double is shown as its shortest text") {
+  for (const char* const text :
+       {"0.0", "-0.0", "0.001", "1e-04", "-1.000001", "1.0000001", "10000.0", "1e+05", "100000.5", "999999999.999999"})
+    CHECK(shown_again(R"("double")", text) == text);
+}
+
 TEST_CASE("an Avro union takes plain and wrapped values, and is shown wrapped only if it would be ambiguous") {
   CHECK(shown_again(R"(["null","string"])", R"({"string":"a"})") == R"("a")");
   CHECK(shown_again(R"(["int","long","double"])", R"({"long":5})") == "5");
