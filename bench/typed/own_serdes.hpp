@@ -37,6 +37,14 @@ void measure_avro(const char* who, const std::string& name, const std::string& o
   measure(who, name, "Avro decode another version", same.size(), [&] { return avro.deserialize(other, std::nullopt); });
 }
 
+template <class Handwritten, class Generated>
+void compare_structs(const std::string& name) {
+  for (int turn = 0; turn < 3; ++turn) {
+    measure_avro<Handwritten>("ours", name, read_file(name + ".avsc"));
+    measure_avro<Generated>("generated", name);
+  }
+}
+
 /// What a serde does for a new schema id, apart from asking the registry: parsing the schema, and compiling its plans.
 template <class T>
 void measure_plans(const std::string& name) {
