@@ -29,13 +29,7 @@ struct fake_registry_verdict {
   std::chrono::milliseconds duration{0};
 };
 
-/// An HTTP request to the registry. It serves these routes, also below `/contexts/.NAME`, and answers others with 404:
-///
-/// - GET `/schemas/ids/ID`, `/schemas/ids/ID/versions`, `/schemas/guids/GUID` and `/schemas/guids/GUID/ids`
-/// - GET `/subjects`, `/subjects/SUBJECT/versions` and `/subjects/SUBJECT/versions/VERSION`
-/// - POST `/subjects/SUBJECT` and `/subjects/SUBJECT/versions`
-/// - POST `/compatibility/subjects/SUBJECT/versions`, also with a version
-/// - GET and PUT `/config` and `/config/SUBJECT`
+/// An HTTP request to the registry.
 struct fake_registry_request {
   std::string method = {};
   /// The path and the query, as they were sent: `/schemas/ids/1?subject=orders-value`.
