@@ -79,6 +79,22 @@ TEST_CASE_METHOD(holding_processor, "output for a missing or invalid topic uses 
   CHECK(committed_in("dead").size() == 1);
 }
 
+TEST_CASE_METHOD(holding_processor, "neighbors whose output a broker rejects do not abort each other's letters") {
+  cluster.create_topic("small", 1, {.configs = {{"max.message.bytes", "700"}}});
+  const std::string large(2000, 'x');
+  int calls = 0;
+  transactional_processor processor(config);
+  const auto handler = [&](const record_view& record, transactional_output& output) {
+    const bool is_last = record.offset() == 2;
+    if (!is_last) output.send({.topic = "small", .value = large});
+    const bool is_done = is_last && processor.counts().aborted > 0;
+    if (is_done || ++calls == 20) processor.stop();
+  };
+  processor.run(handler, {}, [](const error&) {});
+  CHECK(stored() == 3);
+  CHECK(committed_in("dead").size() == 2);
+}
+
 TEST_CASE_METHOD(holding_processor, "held output keeps all parts of a record, and tells null from empty") {
   process([](const record_view& record, transactional_output& output) {
     if (record.offset() > 0) return;

@@ -150,7 +150,9 @@ bool processor_machine::request_transaction_for(const processed_record& record) 
   const bool is_ambiguous = transaction_.output == output_state::unconfirmed;
   // Otherwise each attempt of a rejected record would abort the records before it again.
   const bool risks_others = record.offset == suspects->rejected && transaction_.records > 0;
-  if (!is_ambiguous && !risks_others) return true;
+  // The blocking loop remembers one failed record of a partition, so two would undo each other's letters for ever.
+  const bool risks_letter = transaction_.letters > 0;
+  if (!is_ambiguous && !risks_others && !risks_letter) return true;
   commit();
   wants_transaction_ = true;
   return false;
