@@ -260,6 +260,22 @@ TEST_CASE_METHOD(async_copiers, "a call's output may exceed the producer's buffe
   CHECK(one.processor->counts().committed == 1);
 }
 
+TEST_CASE_METHOD(async_copiers, "a processor's context may be destroyed while output waits for the producer's buffer") {
+  config.producer.buffer_memory = 100'000;
+  config.producer.max_block = 60s;
+  cluster.control(api_key::produce, [](fake_request& request) { return request.delay(60s); });
+  const std::string value(1000, 'x');
+  then = [&](const record_view&, transactional_output& output) -> step {
+    for (int count = 0; count < 1000; ++count) output.send({.topic = "out", .value = value});
+    co_return;
+  };
+  append(0, 1);
+  const copier& one = start();
+  REQUIRE(run_until([&] { return calls == 1; }));
+  // The fixture then destroys the processor and the context, without running that again.
+  CHECK_FALSE(run_until([&] { return one.has_ended; }, 1s));
+}
+
 TEST_CASE_METHOD(async_copiers, "a failed call of an asynchronous processor becomes a letter without an abort") {
   const std::string cause = GENERATE("exception", "missing", "not a name", "caught");
   CAPTURE(cause);

@@ -325,7 +325,8 @@ class processor_run final : public concurrent_run {
   }
 
   void post_drive() {
-    boost::asio::post(strand_, [this, self = shared_from_this()] { drive(); });
+    // The destructor gets here too, if it drops a record whose output is being added.
+    if (auto self = weak_from_this().lock()) boost::asio::post(strand_, [this, self = std::move(self)] { drive(); });
   }
 
   void drive_by(steady_time when) {
