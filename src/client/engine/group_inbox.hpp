@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <iterator>
@@ -32,9 +33,9 @@ class group_inbox {
   // --- assignment changes
 
   /// Queues an assignment change. Returns false if it was applied at once instead, because only the generation and the
-  /// member id have changed and no earlier change is queued.
+  /// member id have changed and no earlier change is queued, nor a loss taken and not yet applied.
   [[nodiscard]] bool add(action::change_group&& change) {
-    if (changes_.empty() && change.renamed) {
+    if (changes_.empty() && taken_losses_ == 0 && change.renamed) {
       // The application has no earlier change to see first, so a transaction may use the new generation.
       enter_generation(change);
       return false;
@@ -51,17 +52,20 @@ class group_inbox {
       if (one->is_loss()) why = one->news.why;
       if (one->news.what == group::membership_news::kind::revoking) one->news.why = why;
     }
+    taken_losses_ = std::ranges::count_if(changes_, &action::change_group::is_loss);
     return std::exchange(changes_, {});
   }
   /// Queues taken changes again, before those that have arrived since.
   void put_back(std::span<action::change_group> changes) {
     changes_.insert(changes_.begin(), std::move_iterator(changes.begin()), std::move_iterator(changes.end()));
+    taken_losses_ = 0;
   }
   /// Adopts the generation and member id of a change. Call it just before the change is applied, and no earlier: a
   /// transaction with records of lost partitions must not use the generation that came after the loss.
   void enter_generation(const action::change_group& change) {
     generation_ = change.generation;
     member_id_ = change.member_id;
+    if (change.is_loss() && taken_losses_ > 0) --taken_losses_;
   }
   [[nodiscard]] std::int32_t generation() const noexcept { return generation_; }
   [[nodiscard]] const std::string& member_id() const noexcept { return member_id_; }
@@ -109,6 +113,8 @@ class group_inbox {
   };
 
   std::vector<action::change_group> changes_;
+  /// The losses among the taken changes whose generation has not been entered.
+  std::ptrdiff_t taken_losses_ = 0;
   std::int32_t generation_ = -1;
   std::string member_id_;
   std::deque<report> errors_;

@@ -32,6 +32,23 @@ TEST_CASE("a new generation applies immediately only if no assignment change wai
   CHECK(inbox.generation() == 4);
 }
 
+TEST_CASE("a new generation also waits for a loss that is taken but not yet applied") {
+  group_inbox inbox;
+  CHECK_FALSE(inbox.add(renaming(4)));
+  REQUIRE(inbox.add(change_of(decided::lost, 5)));
+  auto taken = inbox.take_changes();
+  const bool is_postponed = GENERATE(true, false);
+  if (is_postponed) {
+    CHECK(inbox.add(renaming(6)));
+    inbox.put_back(taken);
+    CHECK(inbox.generation() == 4);
+  } else {
+    inbox.enter_generation(taken.front());
+    CHECK_FALSE(inbox.add(renaming(6)));
+    CHECK(inbox.generation() == 6);
+  }
+}
+
 TEST_CASE("pending revocations get the reason of a later partition loss") {
   group_inbox inbox;
   REQUIRE(inbox.add(change_of(decided::revoking, 1)));
