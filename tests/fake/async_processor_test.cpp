@@ -228,6 +228,34 @@ TEST_CASE_METHOD(async_copiers, "a slow handler holds back only its partition, a
   CHECK(calls == 10'000);
 }
 
+TEST_CASE_METHOD(async_copiers, "records that are already read do not start while large output is held") {
+  config.producer.buffer_memory = 200'000;
+  concurrency = 10;
+  cluster.create_topic("bulk");
+  const bool is_broker_slow = GENERATE(true, false);
+  const std::string value = "7" + std::string(10'000, ' ');
+  then = [&](const record_view& record, transactional_output& output) -> step {
+    output.send({.topic = "bulk", .value = value});
+    if (!is_broker_slow && record.offset() == 0) co_await await_release();
+  };
+  if (is_broker_slow) cluster.set_latency(api_key::produce, 10s, 10s);
+  // Records with two keys wait in the schedule, so that the loop reads far ahead.
+  std::vector<fake_record> batch;
+  for (int offset = 0; offset < 500; ++offset)
+    batch.push_back({.key = offset == 0 ? "slow" : "quick", .value = std::to_string(offset)});
+  cluster.append("t", 0, batch);
+  copier& one = start();
+  REQUIRE(run_until([this] { return calls >= 5; }));
+  run_until([] { return false; }, 8s);
+  CHECK(calls < 50);
+
+  is_released = true;
+  cluster.set_latency(api_key::produce, 0ms, 0ms);
+  await_all_stored();
+  finish(one);
+  CHECK(committed_in("bulk").size() == 500);
+}
+
 TEST_CASE_METHOD(async_copiers, "partitions whose keys wait for each other finish, however little may be held") {
   config.producer.buffer_memory = 20'000;
   for (const std::int32_t partition : {0, 1}) {

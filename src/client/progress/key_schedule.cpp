@@ -224,6 +224,7 @@ int key_schedule::runs_added_by(const slot& one) const noexcept {
 bool key_schedule::may_take(const slot& one) const noexcept {
   const partition& of = queues_[one.queue];
   if (of.is_frozen) return false;
+  if (of.throttled != throttle::off) return of.throttled == throttle::first_only && &one == &slots_[of.first];
   if (of.runs < ranges_always_stored) return true;
   if (!of.commits_ranges) return true;
   return fits_into_commit(one);

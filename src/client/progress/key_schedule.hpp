@@ -76,6 +76,14 @@ class key_schedule {
     queues_[which].is_frozen = false;
     update_available(which);
   }
+  /// Which records of a partition can be taken while it is not frozen. `first_only` cannot make partitions wait for
+  /// each other, because the record that was added earliest is the first of its partition, and has a free key.
+  enum class throttle : std::uint8_t { off, first_only, all };
+  void set_throttle(queue_id which, throttle to) noexcept {
+    if (queues_[which].throttled == to) return;
+    queues_[which].throttled = to;
+    update_available(which);
+  }
 
   /// The number of records that are not handled yet, whether taken or waiting, and the sum of their bytes. Taken
   /// records that close() or rewind() has removed do not count.
@@ -163,6 +171,7 @@ class key_schedule {
     std::uint64_t finished = 0;
     bool is_frozen = false;
     bool commits_ranges = true;
+    throttle throttled = throttle::off;
     /// The records whose keys are free: a skew heap by offset, which needs no allocation, with its root, its last
     /// record and its size. `available` is that size, or 0 while the root must not be taken.
     ticket ready = none;

@@ -49,6 +49,7 @@ class processor_run final : public concurrent_run {
 
  private:
   using queue_id = client::key_schedule::queue_id;
+  using throttle = client::key_schedule::throttle;
   using phase = processor_machine::phase;
 
   enum class stage : std::uint8_t {
@@ -241,6 +242,7 @@ class processor_run final : public concurrent_run {
     held_bytes_ -= held.bytes();
     held.add(std::move(call));
     held_bytes_ += held.bytes();
+    if (exceeds_memory_share(queue)) throttle_handlers(queue);
     if (!session_->is_calling()) drive_by({});
   }
 
@@ -257,20 +259,32 @@ class processor_run final : public concurrent_run {
     return {first.offset, first.leader_epoch};
   }
 
-  /// This stops only new records. Those in the schedule always start, because held output may wait for any of them.
-  [[nodiscard]] bool holds_too_much(queue_id queue, std::size_t partitions) override {
-    if (queue >= held_.size()) return false;
-    const held_calls& held = held_[queue];
-    const transactional_processor_config& config = session_->config();
-    // A partition may use any memory that is free, and its equal share otherwise.
-    const std::size_t limit = config.producer.buffer_memory / 2;
-    const bool exceeds_share = held_bytes_ > limit && held.bytes() * partitions > limit;
-    // The transactions are slower than the handlers. More results would only be lost in an abort.
-    const std::size_t enough = std::max(config.batch_records_max, handlers_max_);
-    const bool is_ahead = has_releasable(queue) && held.size() * partitions / 4 > enough;
-    if (!exceeds_share && !is_ahead) return false;
+  /// A partition may use any memory that is free, and its equal share otherwise.
+  [[nodiscard]] bool exceeds_memory_share(queue_id queue) const {
+    const std::size_t limit = session_->config().producer.buffer_memory / 2;
+    return held_bytes_ > limit && held_[queue].bytes() * partition_count_ > limit;
+  }
+
+  /// With the lock. Unless the partition's output only waits for the producer, it needs the first unfinished record.
+  void throttle_handlers(queue_id queue) {
+    schedule_.set_throttle(queue, has_releasable(queue) ? throttle::all : throttle::first_only);
     has_suspended_partition_ = true;
-    return true;
+  }
+
+  [[nodiscard]] bool holds_too_much(queue_id queue, std::size_t partitions) override {
+    partition_count_ = partitions;
+    if (queue >= held_.size()) return false;
+    if (exceeds_memory_share(queue)) {
+      throttle_handlers(queue);
+      return true;
+    }
+    schedule_.set_throttle(queue, throttle::off);
+
+    // The transactions are slower than the handlers. More results would only be lost in an abort.
+    const std::size_t enough = std::max(session_->config().batch_records_max, handlers_max_);
+    const bool is_ahead = has_releasable(queue) && held_[queue].size() * partitions / 4 > enough;
+    if (is_ahead) has_suspended_partition_ = true;
+    return is_ahead;
   }
 
   void on_dropped(queue_id queue, std::int64_t from) override {
@@ -468,6 +482,8 @@ class processor_run final : public concurrent_run {
   /// By queue. Other threads read it for the progress, so it changes with the lock.
   std::vector<held_calls> held_;
   std::size_t held_bytes_ = 0;
+  /// How many partitions share the limit of that.
+  std::size_t partition_count_ = 1;
   /// The calls that are over, and those that are ready for reuse.
   std::vector<held_calls::pointer> dropped_;
   std::vector<held_calls::pointer> spare_;
