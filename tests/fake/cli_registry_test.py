@@ -31,6 +31,14 @@ class FakeRegistry(SchemaTest):
         self.assertEqual(self.out("schemas", "list", *file), b"t-value\n")
         self.assertIn("requires --registry", self.run_cli("fake", "--port", "0", "--registry-port", "0", code=2)[1])
 
+    def test_an_id_lists_the_versions_that_have_it_in_its_context(self):
+        for subject, schema in (("a", '"int"'), ("b", '"long"'), ("b", '"int"'), (":.test:c", '"int"')):
+            self.registry.add(subject, schema)
+        self.assertEqual(self.registry.call("GET", "/schemas/ids/1/versions"), [{"subject": "a", "version": 1}, {"subject": "b", "version": 2}])
+        self.assertEqual(self.registry.call("GET", "/contexts/.test/schemas/ids/1/versions"), [{"subject": ":.test:c", "version": 1}])
+        status, response = self.registry.forward("GET", "/schemas/ids/3/versions")
+        self.assertEqual((status, response["error_code"]), (404, 40403))
+
     def test_requests_may_be_chunked_and_bad_ones_are_rejected(self):
         post = b"POST /subjects/s/versions HTTP/1.1\r\n"
         for request, status in ((post + b'Transfer-Encoding: chunked\r\n\r\n14\r\n{"schema":"\\"int\\""}\r\n0\r\n\r\n', 200),
