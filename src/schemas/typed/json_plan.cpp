@@ -35,8 +35,9 @@ const json_value* property_of(const schema_place& owner, std::string_view name) 
   return list ? list->find(name) : nullptr;
 }
 
-/// Whether an object must not have this member.
-bool forbids(const schema_place& owner, std::string_view name) {
+/// Whether an object must not have this member. Before 2019, keywords beside a `$ref` forbid nothing.
+bool forbids(const schema_place& owner, std::string_view name, json_draft draft) {
+  if (draft != json_draft::from_2019 && owner.schema->find("$ref")) return false;
   const json_value* const others = owner.schema->find("additionalProperties");
   return others && others->raw == "false" && !property_of(owner, name) && !owner.schema->find("patternProperties");
 }
@@ -400,9 +401,11 @@ void json_plan::compile_record(json_step& out, const place& at, const json_step*
     const auto has_it = [name](const place& each) { return property_of(each, name) != nullptr; };
     return std::ranges::any_of(candidates, has_it) || any_lists(candidates, "required", name);
   };
+  const json_draft draft = draft_of(*top_.schema);
   for (const type_shape::part& member : shape.parts) {
     const std::string_view name = name_in_schema(member, is_property);
-    const bool is_forbidden = std::ranges::any_of(rules.all, [name](const place& each) { return forbids(each, name); });
+    const bool is_forbidden =
+        std::ranges::any_of(rules.all, [&](const place& each) { return forbids(each, name, draft); });
     if (use_ == purpose::reading ? lacks_property(candidates, name) : use_ == purpose::writing && is_forbidden)
       reject(client_errc::invalid_config, "the schema has no property for " + shape.name + '.' + member.name);
     const places schemas = schemas_of_property(rules, name);

@@ -434,6 +434,14 @@ TEST_CASE("an empty optional is written as null only where its JSON Schema certa
   CHECK_THROWS_WITH(extending(R"({"properties":{"note":{}},"additionalProperties":false})"), bad_config("pay.cents"));
 }
 
+TEST_CASE("additionalProperties beside a $ref forbids a member only from the draft of 2019 on") {
+  const std::string rest = R"("$ref":"#/definitions/pay","additionalProperties":false,)"
+                           R"("definitions":{"pay":{"properties":{"cents":{},"note":{}}}}})";
+  CHECK(json<pay>({}, true).write({1, "a"}, '{' + rest) == R"({"cents":1,"note":"a"})");
+  CHECK_THROWS_WITH(json<pay>().write({}, R"({"$schema":"https://json-schema.org/draft/2019-09/schema",)" + rest),
+                    bad_config("pay.cents"));
+}
+
 TEST_CASE("JSON times are also read in Jackson's numeric forms, if their unit is certain") {
   const std::chrono::sys_days day = std::chrono::year(2026) / 1 / 1;
   const std::string in_millis = R"({"type":"integer","format":"utc-millisec"})";
