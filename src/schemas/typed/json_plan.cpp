@@ -315,7 +315,12 @@ json_step::if_empty json_plan::choose_if_empty(const object_rules& rules, std::s
   if (any_lists(rules.all, "required", name))
     return all_allow_null ? json_step::if_empty::null : json_step::if_empty::fail;
   const bool is_certain = rules.is_complete && !schemas.empty();
-  return is_certain && all_allow_null ? json_step::if_empty::null : json_step::if_empty::omit;
+  // A member that is left out would be read as its default.
+  const bool has_default = std::ranges::any_of(schemas, [](const place& each) {
+    const json_value* const given = each.schema->find("default");
+    return given && given->is != json_value::kind::null;
+  });
+  return all_allow_null && (is_certain || has_default) ? json_step::if_empty::null : json_step::if_empty::omit;
 }
 
 bool json_plan::allows_null(const place& at, std::size_t depth) {

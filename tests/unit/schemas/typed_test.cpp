@@ -442,6 +442,15 @@ TEST_CASE("additionalProperties beside a $ref forbids a member only from the dra
                     bad_config("pay.cents"));
 }
 
+TEST_CASE("an empty optional that may be null is not read back as its default") {
+  const auto with_default = [](const std::string& value) {
+    return R"({"anyOf":[{"required":["cents"]}],"properties":{"cents":{},"note":{"default":)" + value + "}}}";
+  };
+  json<pay> both(with_default(R"("a")"), true);
+  CHECK_FALSE(both.read(both.write({})).note.has_value());
+  CHECK(json<pay>(with_default("null"), true).write({}) == R"({"cents":0})");
+}
+
 TEST_CASE("JSON times are also read in Jackson's numeric forms, if their unit is certain") {
   const std::chrono::sys_days day = std::chrono::year(2026) / 1 / 1;
   const std::string in_millis = R"({"type":"integer","format":"utc-millisec"})";
