@@ -162,8 +162,8 @@ class Replays(LettersTest):
             "two-sets": (kafka_set("gone", timestamp=old, group="audit") + TRACE + kafka_set(partition=1), TRACE, None),
             "two-styles": (kafka_set("gone") + connect_set(1) + [["null", None]], kafka_set("gone") + [["null", None]], None)}
         self.write(*(letter(headers, name, timestamp=written) for name, (headers, _, _) in cases.items()))
-        self.replay("--group", "billing")
-        self.replay("--group", "")
+        self.assertNotIn("does not copy", self.replay("--group", "billing"))
+        self.assertIn("Kafka Streams does not copy a record's headers", self.replay("--group", ""))
         found = [(each["value"], each["partition"], each["key"], each["headers"], each["timestamp"] if each["timestamp"] < NOW else None)
                  for each in self.records("orders")]
         self.assertCountEqual(found, [(name, 1, "k", own, timestamp) for name, (_, own, timestamp) in cases.items()])

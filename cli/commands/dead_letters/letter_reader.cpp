@@ -112,6 +112,7 @@ std::optional<letter> letter_reader::read(const record_view& record) {
                      .group = set.text(style->group),
                      .reason = message.empty() ? set.text(style->exception_type) : message,
                      .has_record = has_record(record, set, own_),
+                     .may_lack_headers = set.is_from_streams() && own_.empty(),
                      .own_headers = own_};
   if (found.topic.empty() || found.partition < 0 || found.offset < 0) return std::nullopt;
   if (found.topic.size() > topic_name_bytes_max || found.group.size() > group_id_bytes_max) return std::nullopt;

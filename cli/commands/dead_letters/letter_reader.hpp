@@ -25,6 +25,8 @@ struct letter {
   std::string_view reason = {};
   /// False if the letter's null key and value may only mean that its writer has not copied the record.
   bool has_record = true;
+  /// Its writer may have dropped the record's own headers.
+  bool may_lack_headers = false;
   std::span<const header> own_headers = {};
 };
 

@@ -67,7 +67,7 @@ void declare_letters_list(command_set& program) {
                      "  kafka-cli dead-letters replay orders-dead --dry-run  for events\n"
                      "  kafka-cli dead-letters rewind orders-dead --group billing --dry-run  for versions of a state\n"
                      "These commands read the letters of this library, of Kafka's share groups, Kafka Connect and "
-                     "Kafka Streams, and of Spring.\n");
+                     "Kafka Streams, and those of Spring with kafka_dlt- headers.\n");
   const shared_options<letters::list_options> options;
   const command list = program.add(
       "dead-letters list",

@@ -34,6 +34,7 @@ std::optional<message> replay_plan::select(const record_view& record, const std:
                    "errors.deadletterqueue.copy.record.enable; use kafka-cli dead-letters rewind");
     return std::nullopt;
   }
+  if (found->may_lack_headers) may_lack_headers_ = true;
   return message{.topic = found->topic,
                  .key = record.key(),
                  .value = record.value(),
@@ -51,6 +52,8 @@ void replay_plan::add(const message& record) {
 void replay_plan::finish() {
   for (const auto& [topic, to] : destinations_) check_timestamps(topic, to);
   checks_.report(command_);
+  if (may_lack_headers_)
+    print_warning(command_, "Kafka Streams does not copy a record's headers into its letter, so they are not replayed");
   // Unlike for rewind, they do not count for every group, because each group's replay would send them.
   if (ungrouped_count_ > 0)
     notice("leaving out " + counted(ungrouped_count_, "letter") + " without a group; --group '' selects those");

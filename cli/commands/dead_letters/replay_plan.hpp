@@ -62,6 +62,7 @@ class replay_plan {
   letter_checks checks_;
   std::map<std::string, destination, std::less<>> destinations_;
   std::uint64_t ungrouped_count_ = 0;
+  bool may_lack_headers_ = false;
 };
 
 }  // namespace kafka::cli::letters
