@@ -218,7 +218,11 @@ json_plan::json_plan(const type_shape& root, const registry::registered_schema& 
 
 std::string_view json_plan::record_title() const {
   const places candidates = alternatives(top_);
-  if (any_has(candidates, "anyOf") || any_has(candidates, "oneOf")) return {};
+  // If only the root has properties, its alternatives are conditions on one record, and not several records.
+  const auto has_properties = [](const place& each) { return each.schema->find("properties") != nullptr; };
+  const bool is_one_record =
+      top_.schema && has_properties(top_) && std::ranges::count_if(candidates, has_properties) == 1;
+  if (!is_one_record && (any_has(candidates, "anyOf") || any_has(candidates, "oneOf"))) return {};
   const auto excludes_objects = [](const place& each) {
     const json_value* const types = each.schema->find("type");
     return types && !lists(types, "object");

@@ -399,8 +399,10 @@ TEST_CASE("a JSON title that names none of a variant's structs is another type")
   using event = std::variant<pay, stamped>;
   const std::string payload = R"({"cents":1,"@timestamp":2})";
   CHECK(json<event>().read(payload, R"({"title":"clock.stamped.v1"})").index() == 1);
-  for (const char* const schema : {R"({"title":"Chargeback"})", R"({"title":"clock.stopped.v1"})",
-                                   R"({"title":"Chargeback","allOf":[{"$ref":"elsewhere.json"}]})"})
+  for (const char* const schema :
+       {R"({"title":"Chargeback"})", R"({"title":"clock.stopped.v1"})",
+        R"({"title":"Chargeback","properties":{"cents":{}},"anyOf":[{"required":["cents"]}]})",
+        R"({"title":"Chargeback","allOf":[{"$ref":"elsewhere.json"}]})"})
     CHECK_THROWS_WITH(json<event>().read(payload, schema), incompatible("named like its title"));
   CHECK(json<event>().read(R"({"cents":1})", R"({"title":"Any","oneOf":[{}]})").index() == 0);
   CHECK(json<std::optional<pay>>().read(payload, R"({"title":"Chargeback"})")->cents == 1);
