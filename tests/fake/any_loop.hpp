@@ -28,7 +28,17 @@ namespace kafka {
 /// A member of group g that runs one of the loops on a thread, with a handler that knows records by their values.
 /// Dead letters go to the topic "dead", and a processor copies each value to "copy" before it calls the handler.
 struct any_loop : group_cluster {
-  enum kind : std::uint8_t { run, run_batches, async_run, processor, run_parallel, concurrent_async_run };
+  enum kind : std::uint8_t {
+    run,
+    run_batches,
+    async_run,
+    async_run_batches,
+    processor,
+    async_processor,
+    run_parallel,
+    concurrent_async_run,
+    concurrent_processor
+  };
   using values = std::vector<std::string>;
 
   any_loop() : group_cluster(2, {.auto_create_topics = false}) {
@@ -45,10 +55,21 @@ struct any_loop : group_cluster {
   }
 
   /// Runs the rest of the test once with each loop.
-  void with_each_loop() { how = GENERATE(run, run_batches, async_run, processor, run_parallel, concurrent_async_run); }
-  void with_each_consumer_loop() { how = GENERATE(run, run_batches, async_run, run_parallel, concurrent_async_run); }
+  void with_each_loop() {
+    how = GENERATE(run, run_batches, async_run, async_run_batches, processor, async_processor, run_parallel,
+                   concurrent_async_run, concurrent_processor);
+  }
+  void with_each_consumer_loop() {
+    how = GENERATE(run, run_batches, async_run, async_run_batches, run_parallel, concurrent_async_run);
+  }
+  void with_each_sequential_consumer_loop() { how = GENERATE(run, run_batches, async_run, async_run_batches); }
+  void with_each_processor() { how = GENERATE(processor, async_processor, concurrent_processor); }
   void with_both_parallel_loops() { how = GENERATE(run_parallel, concurrent_async_run); }
   [[nodiscard]] bool is_parallel() const { return how >= run_parallel; }
+  [[nodiscard]] bool is_processor() const {
+    return how == processor || how == async_processor || how == concurrent_processor;
+  }
+  [[nodiscard]] bool takes_batches() const { return how == run_batches || how == async_run_batches; }
 
   /// One batch. The first letter of a value is its key.
   void append(const values& all, std::int32_t partition = 0) {
@@ -56,11 +77,15 @@ struct any_loop : group_cluster {
     for (const std::string& one : all) batch.push_back({.key = one.substr(0, 1), .value = one});
     cluster.append("t", partition, batch);
   }
-  [[nodiscard]] producer_config producing(const std::string& transactional_id = {}) const {
+  [[nodiscard]] producer_config producing() const {
     producer_config out{.bootstrap_servers = cluster.bootstrap_servers(), .log = [](log_level, std::string_view) {}};
     out.max_block = std::chrono::seconds(5);
-    out.transactional_id = transactional_id;
     return out;
+  }
+  /// For the producer of the letters, which is a processor's own.
+  void write_with(const producer_config& settings) {
+    writing = settings;
+    writer = producer(writing);
   }
   void write_letters(std::int32_t attempts, const std::string& topic = "dead") {
     config.on_failure.attempts = attempts;
@@ -72,9 +97,14 @@ struct any_loop : group_cluster {
     blocking.reset();
     asynchronous.reset();
     copier.reset();
+    async_copier.reset();
+    transactional_processor_config copying{config, writing, {"t"}};
+    copying.producer.transactional_id = "copier";
     if (how == processor) {
-      copier.emplace(transactional_processor_config{config, producing("copier"), {"t"}});
-    } else if (how == async_run || how == concurrent_async_run) {
+      copier.emplace(copying);
+    } else if (is_processor()) {
+      async_copier.emplace(context, copying);
+    } else if (how == async_run || how == async_run_batches || how == concurrent_async_run) {
       asynchronous.emplace(context, config).subscribe({"t"});
     } else {
       blocking.emplace(config).subscribe({"t"});
@@ -94,6 +124,7 @@ struct any_loop : group_cluster {
     if (blocking) blocking->stop();
     if (asynchronous) asynchronous->stop();
     if (copier) copier->stop();
+    if (async_copier) async_copier->stop();
   }
   /// Stops the loop, and waits until its consumer is closed.
   void finish() {
@@ -103,6 +134,7 @@ struct any_loop : group_cluster {
 
   [[nodiscard]] consumer_metrics metrics() const {
     if (blocking) return blocking->metrics();
+    if (async_copier) return async_copier->metrics();
     return copier ? copier->metrics() : asynchronous->metrics();
   }
   [[nodiscard]] failure_counts counts() const { return metrics().failures; }
@@ -134,7 +166,8 @@ struct any_loop : group_cluster {
 
   kind how = run;
   consumer_config config = settings();
-  producer writer{producing()};
+  producer_config writing = producing();
+  producer writer{writing};
   std::function<void(const record_view& record, const std::stop_token& stop)> handler;
   bool takes_token = false;
   /// For handlers that block until the test lets them go.
@@ -144,6 +177,7 @@ struct any_loop : group_cluster {
   std::optional<consumer> blocking;
   std::optional<async::consumer> asynchronous;
   std::optional<transactional_processor> copier;
+  std::optional<async::transactional_processor> async_copier;
   std::atomic<bool> has_ended = false;
   /// Read these after finish().
   error result;
@@ -175,13 +209,33 @@ struct any_loop : group_cluster {
       co_await boost::asio::post(boost::asio::use_awaitable);
       call(record, token...);
     };
+    const auto all_awaited = [all](const records& batch, const Token&... token) -> boost::asio::awaitable<void> {
+      co_await boost::asio::post(boost::asio::use_awaitable);
+      all(batch, token...);
+    };
+    const auto copy_awaited = [copy](const record_view& record, transactional_output& output,
+                                     const Token&... token) -> boost::asio::awaitable<void> {
+      co_await boost::asio::post(boost::asio::use_awaitable);
+      copy(record, output, token...);
+    };
     if (how == run) blocking->run(each, result, {}, report);
     if (how == run_batches) blocking->run_batches(all, result, {}, report);
     if (how == run_parallel) blocking->run_parallel(4, each, result, {}, report);
     if (how == processor) copier->run(copy, result, {}, report);
-    if (!asynchronous) return;
-    asynchronous->async_run({report, how == async_run ? 1U : 100U}, awaited, result,
-                            [this](boost::system::error_code) { asynchronous->async_close(boost::asio::detached); });
+    if (blocking || copier) return;
+
+    const async::consumer::run_options options{report, is_parallel() ? 100U : 1U};
+    const auto close = [this](boost::system::error_code) {
+      if (asynchronous) asynchronous->async_close(boost::asio::detached);
+      if (async_copier) async_copier->async_close(boost::asio::detached);
+    };
+    if (async_copier) {
+      async_copier->async_run(options, copy_awaited, result, close);
+    } else if (takes_batches()) {
+      asynchronous->async_run_batches(options, all_awaited, result, close);
+    } else {
+      asynchronous->async_run(options, awaited, result, close);
+    }
     context.restart();
     // A second thread keeps the client running while a handler blocks.
     const std::jthread other([this] { context.run(); });

@@ -47,8 +47,8 @@ struct failing_loop : any_loop {
     });
     write_letters(1);
   }
-  /// run_batches also calls the handler in each batch that fails before the record is alone.
-  [[nodiscard]] int batch_calls(int failed_batches = 1) const { return how == run_batches ? failed_batches : 0; }
+  /// A loop of batches also calls the handler in each batch that fails before the record is alone.
+  [[nodiscard]] int batch_calls(int failed_batches = 1) const { return takes_batches() ? failed_batches : 0; }
 
   std::atomic<bool> is_mended = false;
 };

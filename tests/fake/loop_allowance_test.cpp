@@ -34,6 +34,8 @@ struct loop_in_outage : failing_loop {
 TEST_CASE_METHOD(loop_in_outage, "an outage costs each loop ten letters and one more in each backoff_max") {
   CAPTURE(+how);
   config.on_failure.backoff_max = 4s;
+  // A processor would hold the letters of other keys behind the first waiting record, where they cannot be counted.
+  if (how == concurrent_processor) config.processing_order = processing_order::partition;
   start();
   pass(3s);
   CHECK(letter_count() == 10);

@@ -43,7 +43,7 @@ TEST_CASE_METHOD(any_loop, "a stop triggers the token of a handler that blocks, 
   CHECK(std::chrono::steady_clock::now() - stopped < 1s);
   CHECK(result == error());
   CHECK(stored() == 1);
-  if (how == processor) CHECK(values_in("copy") == values{"a1"});
+  if (is_processor()) CHECK(values_in("copy") == values{"a1"});
 }
 
 TEST_CASE_METHOD(any_loop,

@@ -35,7 +35,7 @@ TEST_CASE_METHOD(failing_loop, "each loop retries a failed record, writes its le
   expected.emplace_back("a3");
   CHECK(handled("a") == expected);
   CHECK(values_in("dead") == values{"a2!"});
-  if (how == processor) CHECK(values_in("copy") == values{"a1", "a3", "b1"});
+  if (is_processor()) CHECK(values_in("copy") == values{"a1", "a3", "b1"});
   REQUIRE(std::ssize(reports) == 3 + batch_calls());
   CHECK_THAT(reports.back().message(), Contains("offset 1 of t-0 goes to dead") && Contains("out of paper"));
   CHECK(reports.back().partition() == topic_partition{"t", 0});
@@ -99,7 +99,8 @@ TEST_CASE_METHOD(failing_loop, "a waiting record holds up neither other partitio
   is_mended = true;
   start();
   await_stored(4);
-  CHECK(calls("b1") == 1);
+  // A processor drops the output that it holds behind the waiting record.
+  CHECK(calls("b1") == (how == concurrent_processor ? 2 : 1));
 }
 
 TEST_CASE_METHOD(failing_loop, "a waiting record holds up no rebalance, and its next owner begins anew") {
@@ -121,7 +122,7 @@ TEST_CASE_METHOD(failing_loop, "a waiting record holds up no rebalance, and its 
 }
 
 TEST_CASE_METHOD(failing_loop, "retries fetch nothing again, unless the waiting records take too much memory") {
-  how = GENERATE(run, run_batches, async_run);
+  with_each_sequential_consumer_loop();
   const bool is_scarce = GENERATE(false, true);
   CAPTURE(+how, is_scarce);
   if (is_scarce) config.prefetch_bytes_max = 1024;
@@ -138,7 +139,7 @@ TEST_CASE_METHOD(failing_loop, "retries fetch nothing again, unless the waiting 
 TEST_CASE_METHOD(failing_loop, "a letter that cannot be written ends each loop, and its record is not committed") {
   with_each_loop();
   const bool is_closed = GENERATE(false, true);
-  if (is_closed && how == processor) return;
+  if (is_closed && is_processor()) return;
   CAPTURE(+how, is_closed);
   append({"a1", "a2!", "a3"});
   write_letters(1, "nowhere");
@@ -166,7 +167,7 @@ TEST_CASE_METHOD(failing_loop, "a stop waits briefly for a letter in flight, and
 }
 
 TEST_CASE_METHOD(failing_loop, "a stop commits the record of a letter that there was no memory to keep") {
-  how = GENERATE(run, run_batches, async_run);
+  with_each_sequential_consumer_loop();
   CAPTURE(+how);
   config.prefetch_bytes_max = 1024;
   for (const std::int32_t partition : {0, 1}) append({std::string(2000, 'a') + "!", "a2"}, partition);
@@ -324,7 +325,8 @@ TEST_CASE_METHOD(failing_loop, "a loop without a group retries and writes letter
 }
 
 TEST_CASE_METHOD(failing_loop, "a processor gets past many poison records, and shows the output of the others once") {
-  how = processor;
+  with_each_processor();
+  CAPTURE(+how);
   values all;
   values good;
   for (int index = 0; index < 300; ++index) {
@@ -344,7 +346,7 @@ TEST_CASE_METHOD(failing_loop, "a processor gets past many poison records, and s
 }
 
 TEST_CASE_METHOD(failing_loop, "an outage uses up no attempts if its error is wrapped") {
-  how = GENERATE(async_run, concurrent_async_run);
+  how = GENERATE(async_run, async_run_batches, concurrent_async_run, concurrent_processor);
   const int wrapper = GENERATE(0, 1, 2);
   CAPTURE(+how, wrapper);
   append({"a1"});
@@ -383,7 +385,8 @@ TEST_CASE_METHOD(failing_loop, "the waiting records of a paused partition hold u
 }
 
 TEST_CASE_METHOD(failing_loop, "output that a broker rejects fails its own record in a processor") {
-  how = processor;
+  with_each_processor();
+  CAPTURE(+how);
   cluster.delete_topic("copy");
   cluster.create_topic("copy", 1, {.configs = {{"max.message.bytes", "1000"}}});
   const std::string large(2000, 'x');
@@ -399,7 +402,8 @@ TEST_CASE_METHOD(failing_loop, "output that a broker rejects fails its own recor
 }
 
 TEST_CASE_METHOD(failing_loop, "a processor leaves out the reason of a letter that a broker finds too large") {
-  how = processor;
+  with_each_processor();
+  CAPTURE(+how);
   const bool fits = GENERATE(true, false);
   CAPTURE(fits);
   cluster.create_topic("small", 1, {.configs = {{"max.message.bytes", "700"}}});
@@ -416,7 +420,7 @@ TEST_CASE_METHOD(failing_loop, "a processor leaves out the reason of a letter th
 }
 
 TEST_CASE_METHOD(failing_loop, "partitions are not read while their revocation waits for a letter") {
-  how = GENERATE(run, run_batches, async_run);
+  with_each_sequential_consumer_loop();
   CAPTURE(+how);
   // This assignor revokes all partitions.
   config.assignors = "range";

@@ -16,7 +16,7 @@ struct impatient_letters : failing_loop {
   impatient_letters() {
     producer_config impatient = producing();
     impatient.max_block = impatient.delivery_timeout = 3s;
-    writer = producer(impatient);
+    write_with(impatient);
     write_letters(1);
   }
   [[nodiscard]] fake_cluster::control_id lack_replicas() {
@@ -127,14 +127,14 @@ TEST_CASE_METHOD(impatient_letters, "a dead-letter topic that is forbidden or de
 }
 
 TEST_CASE_METHOD(failing_loop, "only the broker limits the size of a letter, unless request_bytes_max is set") {
-  with_each_consumer_loop();
+  with_each_loop();
   enum class limit : std::uint8_t { none, broker, application };
   const limit by = GENERATE(limit::none, limit::broker, limit::application);
   CAPTURE(+how, static_cast<int>(by));
   cluster.create_topic("large", 1, {.configs = {{"max.message.bytes", by == limit::broker ? "2000000" : "9000000"}}});
-  producer_config writing = producing();
-  if (by == limit::application) writing.request_bytes_max = 2'000'000;
-  writer = producer(writing);
+  producer_config limited = producing();
+  if (by == limit::application) limited.request_bytes_max = 2'000'000;
+  write_with(limited);
   write_letters(1, "large");
   // Only the first letter waits for its topic's metadata.
   const std::string large = std::string(5'000'000, 'a') + "!";
@@ -143,7 +143,7 @@ TEST_CASE_METHOD(failing_loop, "only the broker limits the size of a letter, unl
   start();
   REQUIRE(until([&] { return has_ended || stored() == 2; }));
   finish();
-  CHECK(cluster.records("large", 0).size() == (by == limit::none ? 2 : 0));
+  CHECK(cluster.committed_records("large", 0).size() == (by == limit::none ? 2 : 0));
   if (by == limit::none) CHECK(result == error());
   if (by == limit::broker) CHECK(result == broker_errc::message_too_large);
   if (by == limit::application) CHECK(result == client_errc::record_too_large);
@@ -154,11 +154,11 @@ TEST_CASE_METHOD(failing_loop, "only the broker limits the size of a letter, unl
 }
 
 TEST_CASE_METHOD(failing_loop, "a letter does not wait for its producer's linger") {
-  with_each_consumer_loop();
+  with_each_loop();
   CAPTURE(+how);
   producer_config lingering = producing();
   lingering.linger = 20s;
-  writer = producer(lingering);
+  write_with(lingering);
   write_letters(1);
   append({"a1!", "a2!", "a3!"});
   start();

@@ -182,7 +182,9 @@ std::size_t parallel_loop::schedule_records(std::span<const record_view> records
                                             partition_state& state) {
   // The keys are hashed without the lock, for which the handlers would wait.
   std::array<std::uint64_t, records_at_once> keys;
-  const processing_order order = engine_.config().processing_order;
+  // A processor with one handler keeps the order of partitions, as the other loops with one handler do.
+  const bool is_sequential = style_ == style::transactional && handlers_max_ == 1;
+  const processing_order order = is_sequential ? processing_order::partition : engine_.config().processing_order;
   for (std::size_t index = 0; index < records.size(); ++index) keys[index] = ordering_key_of(records[index], order);
   state.polled_end = records.back().offset() + 1;
 
