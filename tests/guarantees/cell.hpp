@@ -40,6 +40,8 @@ struct cell {
   std::function<void(const cell& self)> run;
   unsigned variants = usual;
   std::string_view second_event = {};
+  /// It runs only if its way is named, or if a seed draws it.
+  bool is_optional = false;
 };
 
 /// Each way, mode and event, with the usual variants.

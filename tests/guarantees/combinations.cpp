@@ -69,6 +69,7 @@ std::vector<cell> pairwise_cells(const std::vector<cell>& usual) {
   coverage met;
   std::multimap<std::uint64_t, const cell*> shuffled;
   for (const cell& one : usual) {
+    if (one.is_optional) continue;
     met.add(one);
     shuffled.emplace(seed_of(one), &one);
   }

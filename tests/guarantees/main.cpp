@@ -28,6 +28,7 @@ constexpr const char* usage =
     R"(usage: guarantees [--list | --trace] [--seed N] [--part K N] [--then EVENT] [--fresh SECONDS] [WORD...]
 Runs the cells whose scenario, way, mode and event include all WORDs. A WORD may list alternatives with commas.
 The WORDs `usual` and `varied` select by the variants. A variant's name, such as 3.9, applies it to the usual cells.
+Some ways meet each event in only one mode, unless a WORD names the way.
 --list    prints the names of the cells instead
 --trace   prints what happens in each cell
 --seed N  lets the threads take their turns in another order
@@ -82,6 +83,8 @@ std::vector<cell> chosen_cells(const options& given) {
   std::map<std::string_view, std::size_t> way_numbers;
   for (const cell& one : all) way_numbers.try_emplace(one.way, way_numbers.size());
   std::erase_if(all, [&](const cell& one) {
+    const auto names_way = [&](std::string_view word) { return has_item(word, one.way); };
+    if (one.is_optional && given.fresh_time == 0s && std::ranges::none_of(given.words, names_way)) return true;
     return way_numbers[one.way] % given.parts != given.part - 1 ||
            !std::ranges::all_of(given.words, [&](std::string_view word) { return matches(one, word); });
   });

@@ -41,6 +41,7 @@ struct exception {
 
 constexpr exception exceptions[] = {
     {guarantee::flush_tells, "async_try_send_detached", "late_flush"},
+    {guarantee::no_needless_repeats, "concurrent_processor"},
     {guarantee::commits_follow_processing, "async_poll", "commit_in_callback"},
     {guarantee::latest_misses_nothing_new, "poll_commit", "assign,assign_topics"},
     {guarantee::latest_misses_nothing_new, "send_offsets",

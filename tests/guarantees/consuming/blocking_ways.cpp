@@ -200,6 +200,12 @@ std::unique_ptr<reader> read_by_run_parallel(const reader_setup& setup) {
   });
 }
 
+std::unique_ptr<reader> read_by_catch_up(const reader_setup& setup) {
+  return std::make_unique<blocking_reader>(setup, [](consumer& client, application& app) {
+    if (client.catch_up(record_handler(app), {}, note_error)) client.run(record_handler(app), {}, note_error);
+  });
+}
+
 std::unique_ptr<reader> read_in_own_transactions(const reader_setup& setup) {
   reader_setup manual = setup;
   manual.consumer.auto_commit = manual.consumer.commit_first_position = false;

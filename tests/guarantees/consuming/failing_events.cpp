@@ -13,9 +13,17 @@ const topic_partition troubled{"orders", 0};
 /// See journal::append_planned.
 constexpr std::string_view mixed_failures = "..f.oP..w.Fo..p.m.oo";
 
+bool takes_batches(const stage& on) {
+  return !on.has(finishes_each_record) && !on.has(transacts);
+}
+
+/// A failure repeats the other records of its batch, but not those of its transaction.
+void allow_repeats_of_batches(stage& on) {
+  if (takes_batches(on)) on.records.allow_repeats();
+}
+
 void add_failures(stage& on) {
-  // A failure repeats its whole batch or transaction.
-  if (!on.has(finishes_each_record)) on.records.allow_repeats();
+  allow_repeats_of_batches(on);
   for (const topic_partition& partition : on.records.expected_partitions())
     on.records.append_planned(partition, mixed_failures);
 }
@@ -65,7 +73,7 @@ void wait_long(stage& on) {
   on.start();
   on.focus_on(troubled);
   on.catch_up();
-  if (!on.has(finishes_each_record)) on.records.allow_repeats();
+  allow_repeats_of_batches(on);
   const std::int64_t offset = on.records.end_of(troubled);
   on.records.append_planned(troubled, "p..");
   await_failure(on, offset);
@@ -181,7 +189,11 @@ void exceed_stop_timeout(stage& on) {
     pass(2s);
     if (on.has(finishes_each_record) && on.records.committed(troubled) != slow)
       broken(guarantee::commits_keep_up, "the finished records are not committed at the stop's deadline");
-    if (on.has(has_coroutines)) throw unfinished_record();
+    if (!on.has(has_coroutines)) return;
+    if (!takes_batches(on)) throw unfinished_record();
+    // A cancellation ends the handler in the middle of its batch, which then comes again.
+    allow_repeats_of_batches(on);
+    throw bad_record();
   });
   on.records.append_planned(troubled, ".....");
   on.await(on.completeness, [&] { return has_begun ? "" : "the application processes no more records"; });

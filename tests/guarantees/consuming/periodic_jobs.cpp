@@ -66,6 +66,11 @@ class periodic_job {
       }
     }
   }
+  void catch_up() {
+    stops_at_ends_ = false;
+    if (!client().catch_up([this](const record_view& record) { process(record); }))
+      broken(guarantee::the_end_comes_last, "catch_up returns false without a stop");
+  }
   void run() {
     client().run([this](const record_view& record) { process(record); });
   }
@@ -88,7 +93,7 @@ class periodic_job {
                            .log = log_of(group_)};
     config.group_protocol = mode_ == "kip848" ? group_protocol::consumer : group_protocol::classic;
     config.on_partition_end = [this](const topic_partition& where, std::int64_t) {
-      if (ended_.insert(where).second && ended_.size() == all_.size()) client_->stop();
+      if (stops_at_ends_ && ended_.insert(where).second && ended_.size() == all_.size()) client_->stop();
     };
     ended_.clear();
     client_.emplace(config);
@@ -126,6 +131,7 @@ class periodic_job {
   std::mt19937_64 random_{
       kafka::system::random_number<std::uint32_t>()};  // virtual time derives it from the cell's seed
   std::string group_;
+  bool stops_at_ends_ = true;
   std::set<topic_partition> ended_;
   std::map<std::pair<std::int32_t, std::int64_t>, int> processed_;
   std::optional<consumer> client_;
@@ -144,6 +150,7 @@ constexpr job_loop job_loops[] = {
     {"poll", "until_end_offset", &periodic_job::until_end_offset},
     {"run", "until_partition_end", &periodic_job::run},
     {"run_batches", "until_partition_end", &periodic_job::run_batches},
+    {"catch_up", "until_caught_up", &periodic_job::catch_up},
 };
 
 }  // namespace

@@ -2,6 +2,7 @@
 // A scenario leads up to an event. After the event, stage::finish checks the guarantees that all scenarios share.
 #include <algorithm>
 
+#include "base/fnv1a.hpp"
 #include "guarantees/consuming/stage.hpp"
 #include "guarantees/promises.hpp"
 
@@ -103,19 +104,28 @@ cell consuming_cell(const scenario& plot, const event& what, const way& how, con
           sequels,   run};
 }
 
+/// The cells in which this way meets this event.
+std::vector<cell> cells_of(const scenario& plot, const event& what, const way& how) {
+  std::vector<cell> out;
+  for (const mode& assigned_by : modes) {
+    const unsigned traits = traits_of(how, assigned_by);
+    if ((assigned_by.traits & mode_traits & ~how.traits) != 0 || (what.needs & ~traits) != 0) continue;
+    out.push_back(consuming_cell(plot, what, how, assigned_by));
+  }
+  if (how.modes == mode_coverage::all || out.empty()) return out;
+  for (cell& one : out) one.is_optional = true;
+  // By the names, so that a new event does not change the modes of the others.
+  out[fnv1a_64(text(how.name, what.name)) % out.size()].is_optional = false;
+  return out;
+}
+
 }  // namespace
 
 std::vector<cell> consuming_cells() {
   std::vector<cell> out;
   for (const scenario& plot : scenarios) {
     for (const event& what : plot.events) {
-      for (const way& how : ways) {
-        for (const mode& assigned_by : modes) {
-          const unsigned traits = traits_of(how, assigned_by);
-          if ((assigned_by.traits & mode_traits & ~how.traits) != 0 || (what.needs & ~traits) != 0) continue;
-          out.push_back(consuming_cell(plot, what, how, assigned_by));
-        }
-      }
+      for (const way& how : ways) std::ranges::move(cells_of(plot, what, how), std::back_inserter(out));
     }
   }
   return out;

@@ -135,17 +135,27 @@ using reader_factory = std::unique_ptr<reader>(const reader_setup& setup);
 
 reader_factory read_by_poll, read_by_poll_and_commit, read_by_run, read_by_run_batches, read_by_run_parallel,
     read_in_own_transactions, read_by_processor, read_by_async_poll, read_by_async_run, read_by_async_run_concurrent,
-    read_by_rdkafka, read_by_rdkafka_and_store;
+    read_by_rdkafka, read_by_rdkafka_and_store, read_by_catch_up, read_by_async_catch_up, read_by_async_run_batches,
+    read_by_async_processor, read_by_concurrent_processor;
+
+/// In how many of its modes a way meets each event, unless the way is named on the command line or seeds draw cells.
+enum class mode_coverage : std::uint8_t {
+  all,
+  /// For ways that share most of their code with others. The mode differs between events.
+  one,
+};
 
 struct way {
   std::string_view name;
   reader_factory* make;
   unsigned traits;
+  mode_coverage modes = mode_coverage::all;
 };
 
 constexpr unsigned rdkafka_traits = steers | commits | assigns_partitions | subscribes | follows_topics;
 constexpr unsigned manual_traits = rdkafka_traits | assigns_topics | has_cpp_consumer;
 constexpr unsigned consumer_traits = manual_traits | keeps_positions;
+constexpr unsigned processor_traits = subscribes | follows_topics | has_handler | transacts;
 
 constexpr way ways[] = {
     {"poll", read_by_poll, consumer_traits},
@@ -153,12 +163,20 @@ constexpr way ways[] = {
     {"run", read_by_run, consumer_traits | has_handler | finishes_each_record},
     {"run_batches", read_by_run_batches, consumer_traits | has_handler},
     {"run_parallel", read_by_run_parallel, consumer_traits | has_handler | finishes_each_record | is_parallel},
+    {"catch_up", read_by_catch_up, consumer_traits | has_handler | finishes_each_record, mode_coverage::one},
     {"async_poll", read_by_async_poll, consumer_traits},
     {"async_run", read_by_async_run, consumer_traits | has_handler | finishes_each_record | has_coroutines},
+    {"async_run_batches", read_by_async_run_batches, consumer_traits | has_handler | has_coroutines,
+     mode_coverage::one},
+    {"async_catch_up", read_by_async_catch_up, consumer_traits | has_handler | finishes_each_record | has_coroutines,
+     mode_coverage::one},
     {"async_run_concurrent", read_by_async_run_concurrent,
      consumer_traits | has_handler | finishes_each_record | is_parallel | interrupts_handlers | has_coroutines},
     {"send_offsets", read_in_own_transactions, (manual_traits & ~unsigned{commits}) | transacts},
-    {"transactional_processor", read_by_processor, subscribes | follows_topics | has_handler | transacts},
+    {"transactional_processor", read_by_processor, processor_traits},
+    {"async_processor", read_by_async_processor, processor_traits | has_coroutines, mode_coverage::one},
+    {"concurrent_processor", read_by_concurrent_processor, processor_traits | has_coroutines | is_parallel,
+     mode_coverage::one},
 #ifdef KAFKA_TEST_RDKAFKA
     {"rdkafka", read_by_rdkafka, rdkafka_traits},
     {"rdkafka_store", read_by_rdkafka_and_store, rdkafka_traits},
