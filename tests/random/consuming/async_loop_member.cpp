@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A group member that uses async_run on a context with several threads. Other calls come from a strand of their own.
+// A group member that uses the asynchronous loops on a context with several threads. Other calls come from a strand of
+// their own.
 #include <utility>
 
 #include <boost/asio/bind_cancellation_slot.hpp>
@@ -29,11 +30,15 @@ class async_loop_member final : public group_member {
   [[nodiscard]] std::uint64_t successful_commits() const override { return client_->metrics().commits; }
 
  private:
+  /// async_run follows an async_catch_up that has arrived.
+  enum class loop : std::uint8_t { run, run_batches, catch_up };
+
   [[nodiscard]] bool ignores_stored_progress() const override { return habits_.retries; }
   void seek(const topic_partition& partition, position to) override { client_->seek(partition, to); }
 
   void consume(const std::stop_token& stop) override {
-    note({name_, " uses async_run with a concurrency of ", concurrency_});
+    constexpr const char* names[] = {"async_run", "async_run_batches", "async_catch_up"};
+    note({name_, " uses ", names[static_cast<int>(loop_)], " with a concurrency of ", concurrency_});
     std::vector<std::jthread> threads;
     const auto work = boost::asio::make_work_guard(context_);
     client_.emplace(context_, config_);
@@ -100,7 +105,6 @@ class async_loop_member final : public group_member {
   };
 
   boost::asio::awaitable<void> handle(const record_view& record) {
-    const std::string caller = "the handler of " + name_;
     const busy_key busy(*this, record);
     if (retries(record, concurrency_ > 1)) co_return;
     const bool waits = chance(concurrency_ > 1 ? 90 : 50);
@@ -114,6 +118,31 @@ class async_loop_member final : public group_member {
       if (!waits) pass(time_for(record));
       if (calls_until_failure_-- == 0) throw callback_failure();
     });
+    act_in_handler();
+  }
+
+  boost::asio::awaitable<void> handle_batch(const records& batch) {
+    // Whatever ends the handler early, the whole batch comes again.
+    try {
+      boost::asio::steady_timer timer(context_, up_to(100ms));
+      co_await timer.async_wait(boost::asio::use_awaitable);
+      for_each_owned(batch, [this](const record_view& record) {
+        if (retries(record)) return false;
+        process(record, [&] {
+          pass(time_for(record));
+          if (calls_until_failure_-- == 0) throw callback_failure();
+        });
+        return true;
+      });
+    } catch (...) {
+      for (const record_view& record : batch) plan_.judge.goes_back(role_.number, record.partition(), record.offset());
+      throw;
+    }
+    act_in_handler();
+  }
+
+  void act_in_handler() {
+    const std::string caller = "the handler of " + name_;
     if (habits_.commits_in_handler && chance(10)) commit(caller);
     if (habits_.keeps_alive && chance(15)) client_->keep_alive();
     if (chance(5)) rewind();
@@ -129,17 +158,20 @@ class async_loop_member final : public group_member {
     if (must_subscribe_.exchange(false)) client_->subscribe({history::topic});
     is_running_ = true;
     ++pending_;
-    client_->async_run(
-        {.on_error = [this](const error& problem) { report(problem); }, .concurrency = concurrency_},
-        [this](const record_view& record) { return handle(record); }, failure_,
-        boost::asio::bind_cancellation_slot(cancel_.slot(),
-                                            boost::asio::bind_executor(strand_, [this](boost::system::error_code) {
-                                              on_end();
-                                              --pending_;
-                                            })));
+    const async::consumer::run_options options{[this](const error& problem) { report(problem); }, concurrency_};
+    const auto each = [this](const record_view& record) { return handle(record); };
+    const auto all = [this](const records& batch) { return handle_batch(batch); };
+    const auto complete = [this](boost::system::error_code, bool has_arrived = false) {
+      on_end(has_arrived);
+      --pending_;
+    };
+    auto done = boost::asio::bind_cancellation_slot(cancel_.slot(), boost::asio::bind_executor(strand_, complete));
+    if (loop_ == loop::run_batches) return client_->async_run_batches(options, all, failure_, std::move(done));
+    if (loop_ == loop::catch_up) return client_->async_catch_up(options, each, failure_, std::move(done));
+    client_->async_run(options, each, failure_, std::move(done));
   }
 
-  void on_end() {
+  void on_end(bool has_arrived) {
     note({"the loop of ", name_, " ends: ", failure_});
     is_running_ = false;
     const bool was_cancelled = std::exchange(is_cancelled_, false) && failure_ == client_errc::cancelled;
@@ -147,6 +179,8 @@ class async_loop_member final : public group_member {
       report(failure_);
     } else if (failure_ == client_errc::handler_failed) {
       if (!habits_.alternates) is_ending_ = true;
+    } else if (has_arrived) {
+      loop_ = loop::run;
     } else if (!was_cancelled && !(is_ending_ && (!failure_ || failure_ == client_errc::closed))) {
       broken("loop-ends", {name_, ": ", failure_});
     }
@@ -182,7 +216,8 @@ class async_loop_member final : public group_member {
     chance(50) ? cancel() : client_->stop();
   }
 
-  const std::size_t concurrency_ = one_of<std::size_t>({1, 1, 1, 2, 4, 100});
+  const std::size_t concurrency_ = one_of<std::size_t>({1, 1, 1, 1, 2, 4, 100});
+  loop loop_ = concurrency_ > 1 ? loop::run : one_of({loop::run, loop::run_batches, loop::catch_up});
   int stalls_ = 2;
   std::set<std::pair<std::int32_t, std::string>> busy_keys_;
   boost::asio::io_context context_;

@@ -26,10 +26,10 @@ class blocking_member final : public group_member {
   [[nodiscard]] std::uint64_t successful_commits() const override { return client_->metrics().commits; }
 
  private:
-  enum class loop : std::uint8_t { poll, run, run_batches, run_parallel };
+  enum class loop : std::uint8_t { poll, run, run_batches, run_parallel, catch_up };
 
   static loop any_loop() {
-    return one_of({loop::poll, loop::poll, loop::run, loop::run, loop::run_batches, loop::run_parallel});
+    return one_of({loop::poll, loop::poll, loop::run, loop::catch_up, loop::run_batches, loop::run_parallel});
   }
 
   [[nodiscard]] bool ignores_stored_progress() const override {
@@ -65,7 +65,7 @@ class blocking_member final : public group_member {
   }
 
   void take_turn(const std::stop_token& stop, client_watch& watch) {
-    constexpr const char* names[] = {"poll", "run", "run_batches", "run_parallel"};
+    constexpr const char* names[] = {"poll", "run", "run_batches", "run_parallel", "catch_up and run"};
     note({name_, " uses ", names[static_cast<int>(loop_.load())]});
     const std::stop_callback forward(stop, [this] { turn().request_stop(); });
     try {
@@ -111,7 +111,8 @@ class blocking_member final : public group_member {
       handle_batch(batch);
       maybe_commit(40);
     };
-    if (loop_ == loop::run) return client_->run(each, stop, on_error);
+    if (loop_ == loop::catch_up && !client_->catch_up(each, stop, on_error)) return;
+    if (loop_ == loop::run || loop_ == loop::catch_up) return client_->run(each, stop, on_error);
     if (loop_ == loop::run_parallel) return client_->run_parallel(one_of<std::size_t>({2, 4}), each, stop, on_error);
     client_->run_batches(all, stop, on_error);
   }

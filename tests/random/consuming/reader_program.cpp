@@ -74,6 +74,7 @@ class reader_program {
 
   /// What handlers may do, too.
   void steer() {
+    has_steered_ = true;
     const std::int32_t partition = history_.any_partition().partition;
     const auto found = assigned_.find(partition);
     if (found == assigned_.end() || chance(10)) return assign();
@@ -150,6 +151,7 @@ class reader_program {
       stop.request_stop();
     });
     actions_left_ = between(0, 4);
+    has_steered_ = false;
     const auto on_error = [this](const error& problem) {
       report(problem);
       act("on_error");
@@ -165,16 +167,28 @@ class reader_program {
       for (const record_view& record : batch) judge_.receive(record);
       if (chance(40)) act("the handler");
     };
-    const int choice = between(0, 3);
+    constexpr const char* names[] = {"run_parallel", "run_batches", "catch_up", "run", "run"};
+    const int choice = between(0, 4);
     try {
-      note({choice == 0 ? "run_parallel" : choice == 1 ? "run_batches" : "run", " for ", duration});
+      note({names[choice], " for ", duration});
       if (choice == 0) run_parallel(stop.get_token());
       if (choice == 1) consumer_->run_batches(all, stop.get_token(), on_error);
-      if (choice > 1) consumer_->run(each, stop.get_token(), on_error);
+      if (choice == 2) judge_catch_up(consumer_->catch_up(each, stop.get_token(), on_error), stop.get_token());
+      if (choice > 2) consumer_->run(each, stop.get_token(), on_error);
     } catch (const callback_failure&) {
       note({"a callback has thrown"});
     }
     judge_positions();
+  }
+
+  void judge_catch_up(bool has_arrived, const std::stop_token& stop) {
+    if (!has_arrived && !stop.stop_requested()) broken("loop-ends", {"catch_up returns false without a stop"});
+    // A callback may have sought back in a partition that had been at its end.
+    if (!has_arrived || has_steered_) return;
+    for (const auto& [partition, state] : assigned_) {
+      if (const auto due = judge_.first_due(partition))
+        broken("early-arrival", {"catch_up returns before offset ", *due, " of partition ", partition});
+    }
   }
 
   /// Its callbacks do not steer, because the judge could not tell which records had started before.
@@ -273,6 +287,8 @@ class reader_program {
   bool makes_forbidden_calls_ = chance(25);
   /// How many callbacks of the current loop may still make calls.
   int actions_left_ = 0;
+  /// Since the current loop began.
+  bool has_steered_ = false;
   io_thread_calls io_calls_;
   client_watch watch_{cluster_, config_.connection};
   std::optional<consumer> consumer_;

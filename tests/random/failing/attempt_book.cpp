@@ -22,7 +22,7 @@ attempt_book::attempt_book(program_cluster& cluster, const failing_plan& plan)
         for (std::string_view rest = json; const auto partition = take_field(rest, R"("partitionIndex":)");) {
           const int offset = take_field(rest, R"("committedOffset":)").value();
           note({"OffsetCommit of ", *partition, "/", offset, " by ", request.client_id()});
-          judge_commit(*partition, offset);
+          require_done("commit-beyond", *partition, offset);
         }
         return request.pass();
       })) {}
@@ -185,15 +185,21 @@ void attempt_book::allow_repeated_letters() {
 
 // --- commits
 
-void attempt_book::judge_commit(std::int32_t partition, std::int64_t offset) {
+partition_ends attempt_book::ends() const {
+  partition_ends out;
+  for (const topic_partition& one : partitions_) out[one.partition] = cluster_.end_offset(one.topic, one.partition);
+  return out;
+}
+
+void attempt_book::require_done(std::string_view kind, std::int32_t partition, std::int64_t offset) {
   note_letters();
   const std::lock_guard lock(mutex_);
   if (const int open = first_open(open_[partition]); open >= 0 && at(open).offset < offset)
-    broken("commit-beyond", {"offset ", offset, " of partition ", partition, ", but record ", open, " is not done"});
+    broken(kind, {"offset ", offset, " of partition ", partition, ", but record ", open, " is not done"});
 }
 
 void attempt_book::judge_offsets() {
-  for (const topic_partition& one : partitions_) judge_commit(one.partition, committed(one.partition));
+  for (const topic_partition& one : partitions_) require_done("commit-beyond", one.partition, committed(one.partition));
 }
 
 std::int64_t attempt_book::committed(std::int32_t partition) const {

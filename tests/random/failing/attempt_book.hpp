@@ -9,6 +9,7 @@
 #include <span>
 #include <stdexcept>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -28,7 +29,7 @@ struct failing_plan {
   /// Only for processors. The value of a copy is the serial of its attempt.
   static constexpr const char* copies = "copies";
 
-  bool has_processors = chance(22);
+  bool has_processors = chance(30);
   bool has_new_protocol = chance(50) && !has_default_settings;
   std::string assignors = one_of({"range", "roundrobin", "cooperative-sticky"});
   processing_order order = has_default_settings || chance(80)
@@ -55,6 +56,9 @@ struct failing_plan {
 struct database_outage : std::runtime_error {
   database_outage() : std::runtime_error("the database is down") {}
 };
+
+/// End offsets, by partition.
+using partition_ends = std::map<std::int32_t, std::int64_t>;
 
 /// Thread-safe. The value of an input record is its number.
 class attempt_book {
@@ -88,6 +92,9 @@ class attempt_book {
   // --- for members
 
   [[nodiscard]] letter_bound& bound() { return bound_; }
+  [[nodiscard]] partition_ends ends() const;
+  /// Reports `kind` unless the records before `offset` are finished or letters.
+  void require_done(std::string_view kind, std::int32_t partition, std::int64_t offset);
   /// A handler is called with these records. Those that `order` puts before them must be finished.
   void begin(int member, std::span<const int> numbers, processing_order order);
   /// The serial of a new attempt. Its output may become visible only after succeed().
@@ -131,7 +138,6 @@ class attempt_book {
   [[nodiscard]] entry any_entry(std::int32_t partition, std::int64_t offset) const;
   /// Reads the dead-letter topic.
   void note_letters();
-  void judge_commit(std::int32_t partition, std::int64_t offset);
   /// How often each record has a letter.
   [[nodiscard]] std::map<int, int> judge_letters();
   /// How often each record has a copy.

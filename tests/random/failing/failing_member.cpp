@@ -30,14 +30,19 @@ failing_member::failing_member(const failing_setup& setup)
   apply_defaults(config_);
   if (chance(50)) config_.stop_timeout = one_of({0ms, 500ms, 500ms, 3000ms});
   if (config_.stop_timeout == 0ms) setup.book.allow_repeated_letters();
-  const auto listener = [this](const char* callback) {
+  const auto listener = [this](const char* callback, bool gains) {
     return [=, this](const std::vector<topic_partition>& partitions) {
-      for (const topic_partition& one : partitions) note({callback, " of ", name_, ": ", one.partition});
+      for (const topic_partition& one : partitions) {
+        note({callback, " of ", name_, ": ", one.partition});
+        const std::lock_guard lock(mutex_);
+        owned_.erase(one.partition);
+        if (gains) owned_.insert(one.partition);
+      }
       if (!partitions.empty()) has_had_partitions_ = true;
       maybe_stop(callback, 10, false);
     };
   };
-  config_.on_rebalance = {listener("on_assigned"), listener("on_revoked"), listener("on_lost")};
+  config_.on_rebalance = {listener("on_assigned", true), listener("on_revoked", false), listener("on_lost", false)};
   set_policy();
 }
 
@@ -91,6 +96,16 @@ void failing_member::live() {
     (void)close();
   }
   has_ended_ = true;
+}
+
+bool failing_member::judge_catch_up(bool has_arrived, const partition_ends& due) {
+  note({name_, has_arrived ? " has caught up" : " has not caught up"});
+  if (!has_arrived) return false;
+  std::unique_lock lock(mutex_);
+  const std::set<std::int32_t> owned = owned_;
+  lock.unlock();
+  for (const std::int32_t partition : owned) setup_.book.require_done("early-arrival", partition, due.at(partition));
+  return true;
 }
 
 // --- stops

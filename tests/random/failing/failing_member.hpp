@@ -8,6 +8,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <span>
 #include <stop_token>
 #include <string>
@@ -53,6 +54,11 @@ class failing_member {
   virtual void stop_loop() = 0;
   virtual error close() = 0;
 
+  /// How many times the member catches up before it runs its loop.
+  [[nodiscard]] static int catch_ups() { return one_of({0, 0, 0, 1, 2}); }
+  /// Returns `has_arrived`, the result of a catch_up that began when the partitions ended at `due`.
+  [[nodiscard]] bool judge_catch_up(bool has_arrived, const partition_ends& due);
+
   /// A handler is called.
   void begin(std::span<const int> numbers);
   /// How long the handler works on this record.
@@ -89,6 +95,8 @@ class failing_member {
   std::atomic<bool> has_had_partitions_ = false;
   std::optional<producer> letter_writer_;
   std::mutex mutex_;
+  /// According to the listener.
+  std::set<std::int32_t> owned_;
   /// When the first stop had returned, and how many handlers were possibly being called then.
   std::optional<millis> stopped_at_;
   int starts_left_ = 0;
@@ -97,5 +105,6 @@ class failing_member {
 [[nodiscard]] std::unique_ptr<failing_member> make_failing_consumer(const failing_setup& setup);
 [[nodiscard]] std::unique_ptr<failing_member> make_failing_async_consumer(const failing_setup& setup);
 [[nodiscard]] std::unique_ptr<failing_member> make_failing_processor(const failing_setup& setup);
+[[nodiscard]] std::unique_ptr<failing_member> make_failing_async_processor(const failing_setup& setup);
 
 }  // namespace kafka::test

@@ -130,9 +130,8 @@ class failing_program {
     failing_setup setup{cluster_, plan_, book_, ++started_, 0, is_reliable, floods};
     const auto has_slot = [&](const running& one) { return !one.has_ended() && one.member->slot() == setup.slot; };
     while (std::ranges::any_of(members_, has_slot)) ++setup.slot;
-    const auto make = plan_.has_processors ? &make_failing_processor
-                      : chance(40)         ? &make_failing_async_consumer
-                                           : &make_failing_consumer;
+    const auto make = plan_.has_processors ? one_of({&make_failing_processor, &make_failing_async_processor})
+                                           : one_of({&make_failing_consumer, &make_failing_async_consumer});
     members_.emplace_back(make(setup));
   }
 
