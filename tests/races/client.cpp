@@ -8,6 +8,8 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <boost/asio/use_future.hpp>
+#include <functional>
+#include <set>
 #include <stdexcept>
 #include <stop_token>
 
@@ -62,11 +64,11 @@ class failures {
  public:
   explicit failures(round& play) : play_(play), writer_(config_of<producer_config>(play)) {}
 
-  [[nodiscard]] consumer_config config() {
+  [[nodiscard]] consumer_config config(const std::string& letters = letter_topic) {
     consumer_config out = member_config(play_);
     if (play_.choose("stop timeout", 2) == 0) out.stop_timeout = 5ms * play_.choose("deadline", 3);
     if (!has_policy_) return out;
-    out.on_failure = {.attempts = 3, .backoff = 1ms, .dead_letters = dead_letters_to(writer_, letter_topic)};
+    out.on_failure = {.attempts = 3, .backoff = 1ms, .dead_letters = dead_letters_to(writer_, letters)};
     out.on_failure.classify = [](const handler_failure& failure) {
       return failure.is<std::logic_error>() ? failure_action::dead_letter : failure.usual;
     };
@@ -74,21 +76,25 @@ class failures {
   }
 
   /// Receives the record, unless it fails for now. Some records fail for ever, after they are received.
-  void handle(const record_view& record, const std::stop_token& stop = {}) {
+  void handle(const record_view& record, const std::stop_token& stop) {
+    handle(record, stop, [&] { play_.receive(record.key(), record.value()); });
+  }
+  /// The same with other work.
+  void handle(const record_view& record, const std::stop_token& stop, const auto& work) {
     const std::stop_callback on_stop(stop, [this] { stops_.fetch_add(1, std::memory_order_relaxed); });
     if (stop.stop_requested()) return;
     const unsigned call = has_policy_ ? calls_.fetch_add(1, std::memory_order_relaxed) : 1;
     if (call % 41 == 0) throw error(broker_errc::not_enough_replicas);
-    play_.receive(record.key(), record.value());
+    work();
     if (call % 29 == 0) throw std::runtime_error("a failure that passes");
     if (has_policy_ && record.offset() % 97 == 5) throw std::logic_error("a failure that stays");
   }
 
   /// `handler`, whose last parameter is a stop token, or in some rounds one without that parameter.
-  template <class Result>
-  [[nodiscard]] loop_handler<Result, const record_view&> maybe_with_token(const auto& handler) const {
+  template <class Result, class... Arguments>
+  [[nodiscard]] loop_handler<Result, Arguments...> maybe_with_token(const auto& handler) const {
     if (play_.choose("token", 2) == 0) return handler;
-    return [handler](const record_view& record) { return handler(record, {}); };
+    return [handler](Arguments... arguments) { return handler(arguments..., {}); };
   }
 
   static constexpr const char* letter_topic = "letters";
@@ -169,9 +175,10 @@ void read_in_loop(round& play) {
   consumer client(trouble.config());
   client.subscribe({play.name});
   const std::jthread supervisor = supervise(play, client);
-  const auto handle = trouble.maybe_with_token<void>(
+  const auto handle = trouble.maybe_with_token<void, const record_view&>(
       [&](const record_view& record, const std::stop_token& stop) { trouble.handle(record, stop); });
   const auto go_on = [](const error&) {};
+  if (play.choose("catching up", 2) == 0) client.catch_up(handle, {}, go_on);
   play.choose("loop", 3) == 0 ? client.run(handle, {}, go_on) : client.run_parallel(3, handle, {}, go_on);
 }
 
@@ -186,15 +193,29 @@ void read_asynchronously(round& play) {
   async::consumer client(threads, trouble.config());
   client.subscribe({play.name});
   const std::jthread supervisor = supervise(play, client);
-  const auto handle = trouble.maybe_with_token<boost::asio::awaitable<void>>(
+  const auto handle = trouble.maybe_with_token<boost::asio::awaitable<void>, const record_view&>(
       [&](const record_view& record, std::stop_token stop) -> boost::asio::awaitable<void> {
         const bool leaves = record.offset() % 2 == 1;
         if (leaves) co_await boost::asio::post(boost::asio::bind_executor(threads, boost::asio::use_awaitable));
         trouble.handle(record, stop);
         if (leaves) linger_at_end(play);
       });
+  const auto handle_all = [&](const records& batch, std::stop_token stop) -> boost::asio::awaitable<void> {
+    co_await boost::asio::post(boost::asio::bind_executor(threads, boost::asio::use_awaitable));
+    // A batch fails as often as one record does. Otherwise nearly each would be halved.
+    trouble.handle(*batch.begin(), stop, [&] {
+      for (const record_view& record : batch) play.receive(record.key(), record.value());
+    });
+    linger_at_end(play);
+  };
   const async::consumer::run_options options{.on_error = [](const error&) {}};
-  client.async_run(options, handle, use_future).wait();
+  if (play.choose("catching up", 2) == 0) client.async_catch_up(options, handle, use_future).wait();
+  if (play.choose("batches", 2) == 0) {
+    const auto each_batch = trouble.maybe_with_token<boost::asio::awaitable<void>, const records&>(handle_all);
+    client.async_run_batches(options, each_batch, use_future).wait();
+  } else {
+    client.async_run(options, handle, use_future).wait();
+  }
   client.async_close(use_future).wait();
 }
 
@@ -219,8 +240,8 @@ void read_concurrently(round& play) {
     if (leaves) linger_at_end(play);
   };
   const async::consumer::run_options options{.on_error = [](const error&) {}, .concurrency = 50};
-  const std::future<void> loop =
-      client.async_run(options, trouble.maybe_with_token<asio::awaitable<void>>(handle), use_future);
+  const std::future<void> loop = client.async_run(
+      options, trouble.maybe_with_token<asio::awaitable<void>, const record_view&>(handle), use_future);
   {
     async::consumer visitor(threads, member_config(play));
     visitor.subscribe({play.name});
@@ -237,6 +258,74 @@ void read_concurrently(round& play) {
   client.async_close(use_future).wait();
 }
 
+/// A node may stop before it responds, and an admin call is then not repeated. So call this until it returns true.
+bool create_topics(admin& manager, const std::vector<new_topic>& topics) {
+  const auto exists = [](const auto& one) { return !one.failure || one.failure == broker_errc::topic_already_exists; };
+  return std::ranges::all_of(manager.create_topics(topics), exists);
+}
+
+/// Receives the committed records of `topic` until the round is complete, and calls `finish`. None may come twice.
+void receive_once(round& play, const std::string& topic, const std::function<void()>& finish) {
+  consumer reader(config_of<consumer_config>(play));
+  reader.assign_topics({topic}, position::oldest());
+  std::set<std::string> keys;
+  std::stop_source complete;
+  const auto receive = [&](const record_view& record) {
+    play.require(keys.insert(record.key().str()).second, "a record has two outputs");
+    play.receive(record.key(), record.value());
+    if (play.is_complete()) complete.request_stop();
+  };
+  const auto go_on = [](const error&) {};
+  reader.run(receive, complete.get_token(), go_on);
+  finish();
+  reader.catch_up(receive, {}, go_on);
+}
+
+/// Handlers wait, leave the strand and fail, while a second processor comes and goes. Aborts repeat their calls, so
+/// only the output is judged. A dead letter stands for its record's copy there.
+void read_by_processor(round& play) {
+  namespace asio = boost::asio;
+  const std::string copies = play.name + "-copies";
+  admin manager(config_of<admin_config>(play));
+  play.require(wait_until([&] { return create_topics(manager, {{.name = copies}}); }), "the copies have no topic");
+
+  failures trouble(play);
+  asio::thread_pool threads(4);
+  const auto config_for = [&](const std::string& role) {
+    transactional_processor_config out{trouble.config(copies), sending_config(play), {play.name}};
+    out.producer.transactional_id = play.name + role;
+    out.batch_records_max = 200;
+    return out;
+  };
+  const auto copy = [&](const record_view& record, transactional_output& output,
+                        std::stop_token stop) -> asio::awaitable<void> {
+    asio::steady_timer timer(threads, std::chrono::microseconds(record.offset() % 7 * 200));
+    co_await timer.async_wait(asio::use_awaitable);
+    if (record.offset() % 2 == 1) co_await asio::post(asio::bind_executor(threads, asio::use_awaitable));
+    trouble.handle(record, stop, [&] { output.send({.topic = copies, .key = record.key(), .value = record.value()}); });
+  };
+  const auto handler = trouble.maybe_with_token<asio::awaitable<void>, const record_view&, transactional_output&>(copy);
+  const async::consumer::run_options options{.on_error = [](const error&) {},
+                                             .concurrency = play.choose("concurrency", 4) == 0 ? 1U : 50U};
+
+  async::transactional_processor client(threads, config_for("-processor"));
+  const std::jthread supervisor = supervise(play, client);
+  const std::jthread runner([&] {
+    error failure;
+    client.async_run(options, handler, failure, use_future).wait();
+    play.require(play.is_complete(), failure.what());
+  });
+  {
+    async::transactional_processor visitor(threads, config_for("-visitor"));
+    const std::future<void> visit = visitor.async_run(options, handler, use_future);
+    visit.wait_for(500ms);
+    visitor.stop();
+    visit.wait();
+    visitor.async_close(use_future).wait();
+  }
+  receive_once(play, copies, [&] { client.async_close(use_future).wait(); });
+}
+
 void read_shared(round& play) {
   share_consumer client(reading_config(play));
   client.subscribe({play.name});
@@ -247,19 +336,15 @@ void read_shared(round& play) {
 
 void play_with_clients(round& play) {
   admin manager(config_of<admin_config>(play));
-  // A node may stop before it responds, and an admin call is then not repeated.
   const auto is_prepared = [&] {
     const config_resource group{config_resource::kind::group, play.name};
-    const auto exists = [](const auto& one) {
-      return !one.failure || one.failure == broker_errc::topic_already_exists;
-    };
-    return std::ranges::all_of(manager.create_topics({{.name = play.name}, {.name = failures::letter_topic}}),
-                               exists) &&
+    return create_topics(manager, {{.name = play.name}, {.name = failures::letter_topic}}) &&
            !manager.alter_configs({{group, {{"share.auto.offset.reset", "earliest"}}}}).at(0).failure;
   };
   play.require(wait_until(is_prepared), "the topic and the group could not be prepared");
 
-  constexpr std::array readers{read_by_polls, read_in_loop, read_asynchronously, read_concurrently, read_shared};
+  constexpr std::array readers{read_by_polls,     read_in_loop,      read_asynchronously,
+                               read_concurrently, read_by_processor, read_shared};
   const std::jthread reader(readers.at(play.choose("reader", readers.size())), std::ref(play));
   play.choose("sender", 3) == 0 ? send_asynchronously(play) : send_blocking(play);
 }
