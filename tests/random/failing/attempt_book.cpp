@@ -142,7 +142,8 @@ void attempt_book::succeed(int attempt) {
 void attempt_book::maybe_fail(int member, int number) {
   const std::lock_guard lock(mutex_);
   entry& one = at(number);
-  const bool is_outage = now() < outage_end_;
+  // An outage could use up the attempts of a framed record, which would then deserve its letter.
+  const bool is_outage = now() < outage_end_ && one.what != fate::framed;
   if (!is_outage) {
     if (!one.is_hopeless() && one.what != fate::framed && one.failures >= one.failures_planned) return;
     ++one.failures;
