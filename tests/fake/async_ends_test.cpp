@@ -258,6 +258,18 @@ std::vector<operation> consumer_operations() {
          all.consumer.async_run([](const record_view&) -> asio::awaitable<void> { co_return; }, done);
        },
        needs::nothing, at_timeout::has_none},
+      {"consumer async_run_batches",
+       [](clients& all, milliseconds, const any_handler& done) {
+         all.consumer.subscribe({"t"});
+         all.consumer.async_run_batches([](const records&) -> asio::awaitable<void> { co_return; }, done);
+       },
+       needs::nothing, at_timeout::has_none},
+      {"consumer async_catch_up",
+       [](clients& all, milliseconds, const any_handler& done) {
+         all.consumer.subscribe({"t"});
+         all.consumer.async_catch_up([](const record_view&) -> asio::awaitable<void> { co_return; }, done);
+       },
+       needs::nothing, at_timeout::has_none},
       {"share_consumer async_poll",
        [](clients& all, milliseconds limit, const any_handler& done) {
          all.share.subscribe({"t"});

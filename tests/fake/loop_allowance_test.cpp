@@ -82,6 +82,8 @@ TEST_CASE_METHOD(loop_in_outage, "records that are known to be bad, or a lifted 
 
 TEST_CASE_METHOD(loop_in_outage, "each record that a loop processes allows one more letter") {
   CAPTURE(+how);
+  // Otherwise any record may get a letter, which is then held behind the first one that waits.
+  if (how == concurrent_processor) config.processing_order = processing_order::partition;
   config.on_failure.backoff_max = 1h;
   start();
   await_stalls(1);
