@@ -241,6 +241,7 @@ TEST_CASE_METHOD(async_copiers, "records that are already read do not start whil
   if (is_broker_slow) cluster.set_latency(api_key::produce, 10s, 10s);
   // Records with two keys wait in the schedule, so that the loop reads far ahead.
   std::vector<fake_record> batch;
+  batch.reserve(500);
   for (int offset = 0; offset < 500; ++offset)
     batch.push_back({.key = offset == 0 ? "slow" : "quick", .value = std::to_string(offset)});
   cluster.append("t", 0, batch);

@@ -400,7 +400,7 @@ TEST_CASE_METHOD(table_scene, "a member catches up with its assignment, and comm
 TEST_CASE_METHOD(table_scene, "a new member waits for the partitions that another member has yet to release") {
   with_both_protocols();
   config = settings();
-  if (protocol == group_protocol::classic) config.assignors = {"cooperative-sticky"};
+  if (protocol == group_protocol::classic) config.assignors = "cooperative-sticky";
   consumer other = member(config);
   REQUIRE(other.catch_up([](const record_view&) {}));
   other.pause(other.assigned());
@@ -418,9 +418,10 @@ TEST_CASE_METHOD(table_scene, "a new member waits for the partitions that anothe
 TEST_CASE_METHOD(table_scene, "a member for which no partition is left has caught up after a while") {
   with_both_protocols();
   config = settings();
-  if (protocol == group_protocol::classic) config.assignors = {"cooperative-sticky"};
+  if (protocol == group_protocol::classic) config.assignors = "cooperative-sticky";
   std::vector<std::jthread> others;
   std::atomic<int> ready = 0;
+  others.reserve(2);
   for (int count = 0; count < 2; ++count) {
     others.emplace_back([&](const std::stop_token& stop) {
       consumer other = member(config);

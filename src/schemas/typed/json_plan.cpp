@@ -289,6 +289,7 @@ json_plan::object_rules json_plan::rules_for(const type_shape& shape, const plac
       if (!list) continue;
       // Beside properties, a choice that does not name this record is about combinations of its members.
       std::vector<places> branches;
+      branches.reserve(branches.size() + list->items.size());
       for (const json_value& each : list->items) branches.push_back(alternatives(schemas_.enter(one, each)));
       std::erase_if(branches, [](const places& each) { return !any_has(each, "properties"); });
       if (branches.size() > 1 || any_has(out.all, "properties"))

@@ -152,7 +152,7 @@ class async_copier final : public copier {
       asio::post(strand_, [signal, type] { signal->emit(type); });
     };
     std::optional<std::stop_callback<decltype(cancel)>> on_stop;
-    error failure = io_threads::await([&](error& result, auto done) {
+    error failure = io_threads::await([&](error& result, const auto& done) {
       asio::post(strand_, [&, done] {
         auto token = asio::bind_cancellation_slot(signal->slot(), asio::bind_executor(strand_, done));
         processor_.async_run(options, each, result, std::move(token));

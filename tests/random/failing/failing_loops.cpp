@@ -142,7 +142,7 @@ class failing_async_consumer final : public failing_async_member {
     for (int left = catch_ups(); left > 0; --left) {
       const partition_ends due = setup_.book.ends();
       bool has_arrived = false;
-      error failure = await_loop([&](error& result, auto done) {
+      error failure = await_loop([&](error& result, const auto& done) {
         client_.async_catch_up(options_with(1), each, result,
                                [&, done](boost::system::error_code code, bool is_at_end) {
                                  has_arrived = is_at_end;
