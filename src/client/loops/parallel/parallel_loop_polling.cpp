@@ -110,8 +110,9 @@ void parallel_loop::update_suspensions() {
       const bool is_over_share = limits_.exceeds_share(schedule_, state.queue, state.is_suspended);
       is_over_share_[state.queue] = is_over_share;
 
-      const bool must_suspend =
-          is_over_share || state.postponed_error_at > 0 || holds_too_much(state.queue, limits_.partitions);
+      // It is asked each time, because a processor also resumes its handlers there.
+      const bool is_holding_too_much = holds_too_much(state.queue, limits_.partitions);
+      const bool must_suspend = is_over_share || state.postponed_error_at > 0 || is_holding_too_much;
       if (must_suspend == state.is_suspended) continue;
       state.is_suspended = must_suspend;
       if (must_suspend) {
