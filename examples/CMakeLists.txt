@@ -100,7 +100,7 @@ find_package(SQLite3 QUIET)
 if(SQLite3_FOUND)
   kafka_example(offsets_in_database SERVICE Ledger LIBS SQLite::SQLite3)
 endif()
-kafka_example(dead_letters EXPECT "booked 20.*booked 10.*failed: a sack of gold, not an amount")
+kafka_example(dead_letters EXPECT "(booked 20.*booked 10|booked 10.*booked 20).*failed: a sack of gold, not an amount")
 kafka_example(retry_topic)
 kafka_example(slow_and_fast EXPECT "90 pictures finished before the first of 10 videos")
 

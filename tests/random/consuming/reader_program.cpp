@@ -173,7 +173,10 @@ class reader_program {
       note({names[choice], " for ", duration});
       if (choice == 0) run_parallel(stop.get_token());
       if (choice == 1) consumer_->run_batches(all, stop.get_token(), on_error);
-      if (choice == 2) judge_catch_up(consumer_->catch_up(each, stop.get_token(), on_error), stop.get_token());
+      if (choice == 2) {
+        const std::map<std::int32_t, std::int64_t> ends = committed_ends();
+        judge_catch_up(consumer_->catch_up(each, stop.get_token(), on_error), ends, stop.get_token());
+      }
       if (choice > 2) consumer_->run(each, stop.get_token(), on_error);
     } catch (const callback_failure&) {
       note({"a callback has thrown"});
@@ -181,12 +184,23 @@ class reader_program {
     judge_positions();
   }
 
-  void judge_catch_up(bool has_arrived, const std::stop_token& stop) {
+  /// By partition. Records above the high watermark are not written yet, as far as a consumer can know.
+  [[nodiscard]] std::map<std::int32_t, std::int64_t> committed_ends() const {
+    std::map<std::int32_t, std::int64_t> out;
+    for (const topic_partition& one : history_.partitions()) {
+      const std::vector<fake_record> log = cluster_.committed_records(one.topic, one.partition);
+      if (!log.empty()) out[one.partition] = log.back().offset + 1;
+    }
+    return out;
+  }
+
+  void judge_catch_up(bool has_arrived, const std::map<std::int32_t, std::int64_t>& ends, const std::stop_token& stop) {
     if (!has_arrived && !stop.stop_requested()) broken("loop-ends", {"catch_up returns false without a stop"});
     // A callback may have sought back in a partition that had been at its end.
     if (!has_arrived || has_steered_) return;
     for (const auto& [partition, state] : assigned_) {
-      if (const auto due = judge_.first_due(partition))
+      const auto due = judge_.first_due(partition);
+      if (due && ends.contains(partition) && *due < ends.at(partition))
         broken("early-arrival", {"catch_up returns before offset ", *due, " of partition ", partition});
     }
   }

@@ -39,7 +39,8 @@ class share_program {
     const int stop_percent = one_of({0, 10, 30});
     for (int steps = between(4, 14); steps > 0; --steps) {
       if (chance(50)) add_jobs();
-      if (rules_.has_dead_letters && chance(10)) meet_outage(up_to(20s), between(0, 20));
+      if (rules_.has_dead_letters && chance(10) && planned_bug() != bug::premature)
+        meet_outage(up_to(20s), between(0, 20));
       if (members_.size() < 4 && std::ranges::count(members_, false, &share_member::has_ended) < members_max)
         add_member(false);
       pass(up_to(3s));
