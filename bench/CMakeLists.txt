@@ -18,6 +18,10 @@ add_executable(processor_cases EXCLUDE_FROM_ALL processor_cases.cpp)
 set_target_properties(processor_cases PROPERTIES CXX_EXTENSIONS OFF)
 target_link_libraries(processor_cases PRIVATE asio_kafka::client)
 
+add_executable(loop_growth EXCLUDE_FROM_ALL loop_growth.cpp)
+set_target_properties(loop_growth PROPERTIES CXX_EXTENSIONS OFF)
+target_link_libraries(loop_growth PRIVATE asio_kafka::registry asio_kafka::fake)
+
 # For bench/serdes, which compiles typed/avro_cpp.cpp itself.
 add_executable(own_serdes EXCLUDE_FROM_ALL typed/own_serdes.cpp)
 set_target_properties(own_serdes PROPERTIES CXX_EXTENSIONS OFF)
