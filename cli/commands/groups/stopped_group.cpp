@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/groups/stopped_group.hpp"
 
-#include <algorithm>
+#include <map>
 
 #include "cli/session/share_groups.hpp"
 
@@ -28,13 +28,16 @@ std::map<topic_partition, std::int64_t> offsets_before(admin_session& admin, con
 void store_resets(admin_session& admin, const std::string& group, bool is_share,
                   std::vector<partition_reset>& partitions) {
   std::vector<group_offset> offsets;
-  for (const partition_reset& each : partitions) {
-    if (!each.failure) offsets.push_back({each.where, each.after, -1, {}});
+  std::map<topic_partition, partition_reset*> sent;
+  for (partition_reset& each : partitions) {
+    if (each.failure) continue;
+    offsets.push_back({each.where, each.after, -1, {}});
+    sent.emplace(each.where, &each);
   }
   if (offsets.empty()) return;
   const auto keep = [&](const topic_partition& where, const error& failure) {
-    const auto found = std::ranges::find(partitions, where, &partition_reset::where);
-    if (found != partitions.end()) found->failure = failure;
+    const auto found = sent.find(where);
+    if (found != sent.end()) found->second->failure = failure;
   };
   if (is_share) {
     for (const auto& each : admin->alter_share_group_offsets(group, offsets)) keep(each.partition, each.failure);
