@@ -72,10 +72,11 @@ class transactional_processor {
   /// consumer_config::processing_order asks for. They go on while a transaction commits.
   ///
   /// A handler's output is held until the earlier records of its partition have finished, however large it is. So a
-  /// slow or failing record holds back its partition's later output. No more records of that partition are read once
-  /// its held output takes half of producer_config::buffer_memory. What is held when the loop ends, or at an abort or a
-  /// rebalance, is dropped, and its records are processed again. `output.send` never waits: a record whose output topic
-  /// is still missing after max_block fails when its handler has returned.
+  /// slow or failing record holds back its partition's later output. Once held output takes half of
+  /// producer_config::buffer_memory, a partition with more than its share starts no handlers for later records. What is
+  /// held when the loop ends, or at an abort or a rebalance, is dropped, and its records are processed again.
+  /// `output.send` never waits: a record whose output topic is still missing after max_block fails when its handler has
+  /// returned.
   ///
   /// It ends as consumer::async_run does, after committing the records that have finished in order. That includes those
   /// before a handler's exception. After a terminal cancellation or async_close, it commits one more transaction at
