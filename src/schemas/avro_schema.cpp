@@ -120,6 +120,9 @@ void set_connect_time(const json_value& json, avro_type& type) {
       {"io.debezium.time.Timestamp", avro_kind::int64, avro_logic::timestamp, millisecond},
       {"io.debezium.time.MicroTimestamp", avro_kind::int64, avro_logic::timestamp, 1000},
       {"io.debezium.time.NanoTimestamp", avro_kind::int64, avro_logic::timestamp, 1},
+      {"io.debezium.time.IsoDate", avro_kind::string, avro_logic::date, 0},
+      {"io.debezium.time.IsoTime", avro_kind::string, avro_logic::time, 0},
+      {"io.debezium.time.IsoTimestamp", avro_kind::string, avro_logic::timestamp, 0},
       {"io.debezium.time.ZonedTimestamp", avro_kind::string, avro_logic::timestamp, 0}};
   const std::string_view name = json.text_of("connect.name");
   for (const connect_time& each : times) {

@@ -111,9 +111,11 @@ void read_integer(const step& how, avro_reading& from, void* to) {
   store_number(how, take_integer(*how.match.wire, from.in), to);
 }
 
-void read_zoned_timestamp(const step& how, avro_reading& from, void* to) {
-  const avro_type as = time_type_for(avro_logic::timestamp, how.match.shape->tick);
-  const std::optional<std::int64_t> value = parse_avro_time(as, take_blob(*how.match.wire, from));
+void read_time_text(const step& how, avro_reading& from, void* to) {
+  const avro_type as = time_text_type_for(*how.match.shape);
+  std::string_view text = take_blob(*how.match.wire, from);
+  if (as.means != avro_logic::timestamp && text.ends_with('Z')) text.remove_suffix(1);
+  const std::optional<std::int64_t> value = parse_avro_time(as, text);
   if (!value) reject_record("the string is not a time that the member can hold exactly");
   store_number(how, *value, to);
 }
@@ -387,8 +389,8 @@ void compile_leaf(avro_steps<step>& steps, step& out, const avro_match& match) {
       return;
     default:
       if (wire == avro_kind::string || wire == avro_kind::bytes) {
-        out.read = read_zoned_timestamp;
-        out.units = unit_change(tick_of(time_type_for(avro_logic::timestamp, shape.tick)), shape.tick);
+        out.read = read_time_text;
+        out.units = unit_change(tick_of(time_text_type_for(shape)), shape.tick);
         return;
       }
       out.read = read_integer;

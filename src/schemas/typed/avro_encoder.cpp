@@ -79,12 +79,17 @@ std::int64_t load_number(const step& how, const void* from) {
   return value;
 }
 
-void write_zoned_timestamp(const step& how, avro_writing& to, const void* from) {
-  const avro_type as = time_type_for(avro_logic::timestamp, how.match.shape->tick);
+void write_time_text(const step& how, avro_writing& to, const void* from) {
+  const avro_type as = time_text_type_for(*how.match.shape);
   char quoted[avro_time_length_max];
-  const char* const end = write_avro_time(quoted, as, load_number(how, from));
-  if (!end) reject_value("the year is not from 0 to 9999");
-  put_blob(*how.match.wire, to, std::string_view(quoted + 1, end - 1));
+  char* const end = write_avro_time(quoted, as, load_number(how, from));
+  if (!end) reject_value("the time is outside the years 0 to 9999, or the day");
+  std::string_view text(quoted + 1, end - 1);
+  if (as.means != avro_logic::timestamp) {
+    end[-1] = 'Z';  // in place of the closing quotation mark
+    text = std::string_view(quoted + 1, end);
+  }
+  put_blob(*how.match.wire, to, text);
 }
 
 void write_integer(const step& how, avro_writing& to, const void* from) {
@@ -288,8 +293,8 @@ void compile_leaf(avro_steps<step>& steps, step& out, const avro_match& match) {
       return;
     default:
       if (wire.is == avro_kind::string || wire.is == avro_kind::bytes) {
-        out.write = write_zoned_timestamp;
-        out.units = unit_change(shape.tick, tick_of(time_type_for(avro_logic::timestamp, shape.tick)));
+        out.write = write_time_text;
+        out.units = unit_change(shape.tick, tick_of(time_text_type_for(shape)));
         return;
       }
       out.write = write_integer;

@@ -96,6 +96,11 @@ void check_same_meanings(const avro_type& writer, const avro_type& reader);
 /// Throws invalid_config if the whole value moves to another namespace without an alias. Registries allow that, but
 /// Java's readers find their class by the writer's full name.
 void check_same_namespace(const avro_type& earlier, const avro_type& later);
+/// The logical type whose text Debezium writes into a string for a member that is a time. It also ends a date and a
+/// time of day with `Z`.
+[[nodiscard]] inline avro_type time_text_type_for(const type_shape& member) {
+  return time_type_for(logic_of(member), member.tick);
+}
 /// For errors.
 [[nodiscard]] std::string name_of(const avro_type& type);
 
