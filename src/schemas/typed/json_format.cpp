@@ -12,6 +12,7 @@
 #include <kafka/type_shape.hpp>
 
 #include "base/syntax/characters.hpp"
+#include "base/text.hpp"
 #include "schemas/json_validator.hpp"
 #include "schemas/schema_error.hpp"
 #include "schemas/typed/json_plan.hpp"
@@ -21,10 +22,17 @@ namespace kafka::schemas {
 namespace {
 
 /// A name that a `$ref` can have without escapes.
-std::string definition_name(std::string name) {
-  const auto needs_escape = [](char one) { return !is_alphanumeric(one, "._"); };
-  std::ranges::replace_if(name, needs_escape, '_');
-  return name;
+std::string definition_name(std::string_view name) {
+  std::string out;
+  for (const char one : name) {
+    if (is_alphanumeric(one, "._-")) {
+      out += one;
+      continue;
+    }
+    out += '_';
+    append_hex_byte(out, static_cast<unsigned char>(one));
+  }
+  return out;
 }
 
 /// The keywords of a schema, without braces. Records other than the root go to `definitions`.

@@ -217,17 +217,23 @@ json_plan::json_plan(const type_shape& root, const registry::registered_schema& 
 }
 
 std::string_view json_plan::record_title() const {
+  // The root may only refer to the record's definition. A title in an `allOf` is that of a base, and does not count.
+  const places referred = reachable(top_, {});
+  const auto has_a_title = [](const place& each) { return !each.schema->text_of("title").empty(); };
+  const auto titled = std::ranges::find_if(referred, has_a_title);
+  if (titled == referred.end()) return {};
+
   const places candidates = alternatives(top_);
-  // If only the root has properties, its alternatives are conditions on one record, and not several records.
+  // If only the record has properties, its alternatives are conditions on it, and not several records.
   const auto has_properties = [](const place& each) { return each.schema->find("properties") != nullptr; };
-  const bool is_one_record =
-      top_.schema && has_properties(top_) && std::ranges::count_if(candidates, has_properties) == 1;
+  const bool is_one_record = any_has(referred, "properties") && std::ranges::count_if(candidates, has_properties) == 1;
   if (!is_one_record && (any_has(candidates, "anyOf") || any_has(candidates, "oneOf"))) return {};
   const auto excludes_objects = [](const place& each) {
     const json_value* const types = each.schema->find("type");
     return types && !lists(types, "object");
   };
-  return std::ranges::any_of(candidates, excludes_objects) ? std::string_view() : title();
+  if (std::ranges::any_of(candidates, excludes_objects)) return {};
+  return titled->schema->text_of("title");
 }
 
 bool json_plan::excludes(const places& candidates, const type_shape& shape) const {

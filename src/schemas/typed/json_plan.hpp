@@ -98,7 +98,7 @@ class json_plan {
   void decode(std::string_view payload, void* to) const;
   void encode(const void* from, output_buffer& out) const;
   [[nodiscard]] std::string_view title() const noexcept { return top_.schema->text_of("title"); }
-  /// The title, unless the schema has alternatives or allows no object.
+  /// The title of the root or of what its `$ref` names, unless the schema has alternatives or allows no object.
   [[nodiscard]] std::string_view record_title() const;
 
  private:

@@ -274,6 +274,20 @@ TEST_CASE("the times of Debezium and Kafka Connect have their units in members t
   CHECK_THROWS_WITH(avro<millis>(days), bad_config("cannot hold"));
 }
 
+TEST_CASE("the times that Debezium writes as ISO strings are converted for members that are times") {
+  const bool has_schema = GENERATE(false, true);
+  const auto check = [has_schema]<class Time>(const std::string& name, const std::string& text, Time value) {
+    const std::string type = R"({"type":"string","connect.name":"io.debezium.time.)" + name + "\"}";
+    const std::string own = has_schema ? type : "";
+    CHECK(avro_as<Time>(type, text, own) == value);
+    CHECK(avro<Time>(own).write(value, type) == payload_of(type, text));
+    CHECK_THROWS_WITH(avro_as<Time>(type, R"("soon")", own), incompatible("not a time"));
+  };
+  check("IsoDate", R"("1970-01-04Z")", std::chrono::sys_days(std::chrono::days(3)));
+  check("IsoTime", R"("01:00:00.250Z")", 1h + 250ms);
+  check("IsoTimestamp", R"("1970-01-01T00:00:00.250Z")", millis(250ms));
+}
+
 TEST_CASE("a string holds the symbol of an Avro enum") {
   const std::string two = R"({"type":"enum","name":"E","symbols":["a","b"]})";
   const std::string one = R"({"type":"enum","name":"E","symbols":["a"],"default":"a"})";
@@ -402,9 +416,13 @@ TEST_CASE("a JSON title that names none of a variant's structs is another type")
   for (const char* const schema :
        {R"({"title":"Chargeback"})", R"({"title":"clock.stopped.v1"})",
         R"({"title":"Chargeback","properties":{"cents":{}},"anyOf":[{"required":["cents"]}]})",
-        R"({"title":"Chargeback","allOf":[{"$ref":"elsewhere.json"}]})"})
+        R"({"title":"Chargeback","allOf":[{"$ref":"elsewhere.json"}]})",
+        R"({"$ref":"#/$defs/a","$defs":{"a":{"$ref":"#/$defs/b"},"b":{"title":"Chargeback"}}})",
+        R"({"$ref":"#/$defs/a","$defs":{"a":{"title":"Chargeback","properties":{},"anyOf":[{}]}}})"})
     CHECK_THROWS_WITH(json<event>().read(payload, schema), incompatible("named like its title"));
   CHECK(json<event>().read(R"({"cents":1})", R"({"title":"Any","oneOf":[{}]})").index() == 0);
+  CHECK(json<event>().read(R"({"cents":1})", R"({"allOf":[{"title":"Base"}]})").index() == 0);
+  CHECK(json<event>().read(payload, R"({"$ref":"#/$defs/a","$defs":{"a":{"title":"clock.stamped.v1"}}})").index() == 1);
   CHECK(json<std::optional<pay>>().read(payload, R"({"title":"Chargeback"})")->cents == 1);
   using with_rest = std::variant<pay, stamped, std::map<std::string, int>>;
   CHECK(json<with_rest>().read(payload, R"({"title":"Chargeback"})").index() == 2);
