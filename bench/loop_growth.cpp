@@ -71,7 +71,7 @@ class scene {
       writer.send({.topic = topic, .key = std::to_string(index), .value = value, .partition = partition},
                   kafka::detached);
     }
-    writer.flush();
+    if (const kafka::error failure = writer.flush()) throw failure;
   }
 
   /// Runs the loop until stop().
