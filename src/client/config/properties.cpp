@@ -214,6 +214,11 @@ bool is_for_protection(std::string_view name) noexcept {
   return name.starts_with("ssl.") || name.starts_with("sasl.") || name == "security.providers";
 }
 
+/// Whether registry::load_properties reads the property, so that it has an effect although this client skips it.
+bool is_for_registry(std::string_view name) noexcept {
+  return name.starts_with("schema.registry.") || name.starts_with("basic.auth.") || name.starts_with("bearer.auth.");
+}
+
 /// Whether this is no property of any program, nor a misprint of one.
 bool is_no_name(std::string_view text) {
   if (client::value_references::is_declaration(text) || any_client_has(text) || client::find_memberless(text) ||
@@ -270,7 +275,7 @@ class file_settings {
       return failure || !logs_in_ ? failure
                                   : client::check_login_setting(config_.connection.security, key_of(each.key));
     }
-    if (any_client_has(each.key)) return {};
+    if (any_client_has(each.key) || is_for_registry(each.key)) return {};
     if (!client::find_memberless(each.key) && client::is_foreign(each.key)) {
       if (config_.log) config_.log(log_level::debug, each.key + ": is not a Kafka client property and is ignored");
       return {};

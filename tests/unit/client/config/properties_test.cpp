@@ -412,13 +412,20 @@ TEST_CASE("properties for other software are skipped and logged without their va
     reported.emplace_back(line);
   }};
   const scratch_file file(
-      "schema.registry.url=https://r\nbasic.auth.user.info=u:hunter2\nvalue.subject.name.strategy=x\n"
-      "inner.value.serializer=x\nkey.serializer=x\n");
+      "apicurio.auth.password=hunter2\nvalue.subject.name.strategy=x\ninner.value.serializer=x\nkey.serializer=x\n");
   REQUIRE_FALSE(load_properties(file.path(), config));
-  CHECK(reported.size() == 4);
+  CHECK(reported.size() == 3);
   for (const std::string& line : reported) CHECK_THAT(line, !Catch::Matchers::Contains("hunter2"));
   CHECK_THAT(set_property(config, "basic.auth.user.info", "u:hunter2").cause(),
              Catch::Matchers::Contains("basic.auth.user.info") && !Catch::Matchers::Contains("hunter2"));
+}
+
+TEST_CASE("the properties of the registry client are not logged as ignored") {
+  std::vector<std::string> reported;
+  producer_config config{.log = [&](log_level, std::string_view line) { reported.emplace_back(line); }};
+  const scratch_file file("schema.registry.url=https://r\nbasic.auth.user.info=u:p\nbearer.auth.token=t\n");
+  REQUIRE_FALSE(load_properties(file.path(), config));
+  CHECK(reported.empty());
 }
 
 TEST_CASE("a misspelling of a key that has no effect is still an error") {
