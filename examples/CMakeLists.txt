@@ -19,11 +19,15 @@ if(KAFKA_BUILD_TESTS AND KAFKA_PCH)
     <boost/asio/io_context.hpp> <boost/asio/steady_timer.hpp> <boost/asio/use_awaitable.hpp>)
 endif()
 
-# kafka_example(NAME [ASIO] EXPECT regex | SERVICE class [LIBS lib ...]): EXPECT is what the output must contain. A service runs until
-# it receives a signal, and is tested by the named class in tests/fake/services_test.py. With ASIO, Asio's headers are precompiled.
+# kafka_example(NAME [ASIO] EXPECT regex | SERVICE class [SOURCE file] [LIBS lib ...]): EXPECT is what the output must contain. A
+# service runs until it receives a signal, and is tested by the named class in tests/fake/services_test.py. With ASIO, Asio's headers
+# are precompiled. The default source is NAME.cpp.
 function(kafka_example name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "ASIO" "EXPECT;SERVICE" "LIBS")
-  add_executable(example_${name} ${name}.cpp)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "ASIO" "EXPECT;SERVICE;SOURCE" "LIBS")
+  if(NOT arg_SOURCE)
+    set(arg_SOURCE ${name}.cpp)
+  endif()
+  add_executable(example_${name} "${arg_SOURCE}")
   set_target_properties(example_${name} PROPERTIES CXX_EXTENSIONS OFF)
   target_link_libraries(example_${name} PRIVATE asio_kafka::client ${arg_LIBS})
   target_compile_options(example_${name} PRIVATE ${kafka_test_options})
@@ -163,6 +167,22 @@ else()
   kafka_example(tutorial_service ASIO SERVICE TutorialService LIBS asio_kafka::registry)
 endif()
 kafka_example(tutorial_test ASIO EXPECT "billing order-1.*passed" LIBS asio_kafka::fake asio_kafka::registry)
+if(KAFKA_BUILD_TESTS)
+  # The unfinished services that its reader builds on the way.
+  set(first "${CMAKE_CURRENT_BINARY_DIR}/tutorial_first_service")
+  set(second "${CMAKE_CURRENT_BINARY_DIR}/tutorial_second_service")
+  set(typist "${PROJECT_SOURCE_DIR}/tests/readme/tutorial_steps.py")
+  add_custom_command(OUTPUT "${first}/tutorial_service.cpp" "${second}/tutorial_service.cpp"
+    COMMAND Python3::Interpreter "${typist}" write "${first}" "${second}"
+    DEPENDS "${PROJECT_SOURCE_DIR}/docs/tutorial.md" "${typist}" VERBATIM)
+  add_custom_target(tutorial_steps DEPENDS "${first}/tutorial_service.cpp" "${second}/tutorial_service.cpp")
+  kafka_example(tutorial_first_service ASIO SERVICE FirstTutorialService SOURCE "${first}/tutorial_service.cpp"
+    LIBS asio_kafka::registry)
+  kafka_example(tutorial_second_service ASIO SERVICE SecondTutorialService SOURCE "${second}/tutorial_service.cpp"
+    LIBS asio_kafka::registry)
+  add_dependencies(example_tutorial_first_service tutorial_steps)
+  add_dependencies(example_tutorial_second_service tutorial_steps)
+endif()
 
 # Programs that the pages under docs/ quote, in addition to those above.
 kafka_example(configured_by_file EXPECT "offset 0")

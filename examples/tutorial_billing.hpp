@@ -3,11 +3,9 @@
 #pragma once
 
 #include <boost/asio.hpp>
-#include <chrono>
 #include <iostream>
 #include <kafka/async.hpp>
 #include <kafka/async_serde.hpp>
-#include <string>
 
 #include "tutorial_records.hpp"
 
@@ -17,18 +15,7 @@ inline void report(const kafka::error& failure) {
   if (failure) std::cerr << failure.what() << '\n';
 }
 
-/// Waits out the network errors of other services that the handler calls.
-inline kafka::failure_policy billing_policy(kafka::async::producer& producer) {
-  const auto classify = [](const kafka::handler_failure& failure) {
-    const bool is_from_kafka = failure.cause != kafka::client_errc::handler_failed;
-    if (!is_from_kafka && failure.is<boost::system::system_error>()) return kafka::failure_action::wait;
-    return failure.usual;
-  };
-  return {.attempts = 3, .dead_letters = kafka::dead_letters_to(producer, "orders-dead"), .classify = classify};
-}
-
-/// Writes an invoice for each order until the consumer is stopped, and then closes both clients. Returns false after an
-/// error.
+/// Returns false after an error.
 inline asio::awaitable<bool> run_billing(kafka::async::consumer& consumer, kafka::async::producer& producer,
                                          kafka::registry::async_client& schemas) {
   using namespace std::chrono_literals;
@@ -39,7 +26,7 @@ inline asio::awaitable<bool> run_billing(kafka::async::consumer& consumer, kafka
   const auto bill = [&](const kafka::record_view& record) -> asio::awaitable<void> {
     const Order order = co_await orders.async_deserialize(record);
     std::cout << "billing " << record.key().view() << '\n' << std::flush;
-    const Invoice invoice{"invoice for " + order.item};
+    const Invoice invoice{"invoice for " + order.item};  // g++ 12 miscompiles a struct inside co_await
     const std::string value = co_await invoices.async_serialize(invoice);
     const kafka::message result{.topic = "invoices", .key = record.key(), .value = value};
     kafka::error failure;
@@ -58,4 +45,13 @@ inline asio::awaitable<bool> run_billing(kafka::async::consumer& consumer, kafka
   report(consumer_error);
   report(producer_error);
   co_return !loop_error && !consumer_error && !producer_error;
+}
+
+inline kafka::failure_policy billing_policy(kafka::async::producer& producer) {
+  const auto classify = [](const kafka::handler_failure& failure) {
+    const bool is_from_kafka = failure.cause != kafka::client_errc::handler_failed;
+    if (!is_from_kafka && failure.is<boost::system::system_error>()) return kafka::failure_action::wait;
+    return failure.usual;
+  };
+  return {.attempts = 3, .dead_letters = kafka::dead_letters_to(producer, "orders-dead"), .classify = classify};
 }

@@ -5,7 +5,6 @@
 #include <kafka/avro_serde.hpp>
 #include <kafka/producer.hpp>
 #include <kafka/properties.hpp>
-#include <string>
 
 #include "tutorial_records.hpp"
 

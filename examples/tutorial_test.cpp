@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The tutorial's test: an order gets one invoice, although the broker's first acknowledgement is lost. A record that is
 // no order becomes a dead letter.
-#include <cstdint>
-#include <iostream>
 #include <kafka/avro_serde.hpp>
 #include <kafka/fake_cluster.hpp>
 

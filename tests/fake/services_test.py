@@ -394,7 +394,7 @@ class TutorialSend(ServiceTest):
         self.assertIn("order-1: MESSAGE_TOO_LARGE", done.stderr)
 
 
-class Billing(ServiceTest):
+class Invoicing(ServiceTest):
     """A service that writes an invoice with the key of each order."""
 
     topic = "orders"
@@ -409,6 +409,10 @@ class Billing(ServiceTest):
 
     def invoices(self):
         return self.cli("consume", "invoices", "-eq", "-f", "%k ").split()
+
+
+class Billing(Invoicing):
+    """What each of those services promises about signals, failures and outages."""
 
     def test_after_sigterm_each_order_is_billed_once_and_committed(self):
         keys = [f"order-{number}" for number in range(20)]
@@ -610,7 +614,9 @@ class HttpCalls(ServiceTest):
         self.assertLess(self.recipient.accepted.index("7-0"), self.recipient.accepted.index("7-1"))
 
 
-class TutorialService(Billing):
+class FirstTutorialService(Invoicing):
+    """The service as the tutorial's reader first builds it."""
+
     cluster_options = ("--registry",)
     apples = '{"item":"apples"}'
 
@@ -622,6 +628,50 @@ class TutorialService(Billing):
     def order(self, keys, *arguments):
         super().order(keys, *arguments, *self.as_avro())
 
+    def start(self, *arguments, settings="", stdout=subprocess.PIPE):
+        properties = Path(self.folder, "client.properties")
+        properties.write_text(f"bootstrap.servers={self.brokers}\nschema.registry.url={self.url}\n{settings}\n", encoding="utf-8")
+        return self.launch(SERVICE, properties, *arguments, stdout=stdout)
+
+    def test_an_order_is_billed_and_the_log_calls_no_property_ignored(self):
+        self.order(["order-1"])
+        service = self.start()
+        self.until(self.invoices)
+        service.terminate()
+        log = service.communicate(timeout=PATIENCE)[1]
+        self.assertEqual(service.returncode, 0, log)
+        self.assertIn("assigned orders", log)
+        self.assertNotIn("ignored", log)
+
+
+class SecondTutorialService(FirstTutorialService):
+    """With the failure policy."""
+
+    def test_a_record_that_is_not_avro_becomes_a_dead_letter(self):
+        self.cli("topics", "create", "orders-dead")
+        self.cli("produce", "orders", "-q", "-k", "order-0", "-v", "not Avro")
+        service = self.start()
+        self.assertEqual(self.cli("consume", "orders-dead", "-q", "-n", "1", "-f", "%k"), "order-0")
+        self.end(service)
+
+    def test_an_outage_uses_up_no_attempts(self):
+        self.order(["order-1"])
+        self.cli("topics", "create", "orders-dead", "--replication-factor", "3")
+        self.cli("configs", "set", "invoices", "min.insync.replicas=3")
+        leader = json.loads(self.cli("topics", "describe", "invoices", "--json"))["partitions"][0]["leader"]
+        follower = next(node for node in NODES if node != leader)
+        self.tell("stop", follower)
+        printed = Path(self.folder, "printed")
+        with printed.open("wb") as output:
+            service = self.start(settings="delivery.timeout.ms=200", stdout=output)
+        self.until(lambda: printed.read_bytes().count(b"billing order-1") > 3)
+        self.tell("start", follower)
+        self.until(self.invoices)
+        self.end(service)
+        self.assertEqual(self.cli("consume", "orders-dead", "-eq"), "")
+
+
+class TutorialService(SecondTutorialService, Billing):
     def check_failure_of_eleventh_order(self, value, cause):
         """That order must become a dead letter after three attempts, and all others must be billed."""
         orders = (f"{number}:{json.dumps({'item': value if number == 10 else 'apples'})}\n" for number in range(20))
@@ -638,11 +688,6 @@ class TutorialService(Billing):
         headers = dict(json.loads(self.cli("consume", "orders-dead", "-eq", "--json"))["headers"])
         self.assertEqual(headers["__dlq.errors.delivery.count"], "3")
         self.assertRegex(headers["__dlq.errors.message"], cause)
-
-    def start(self, *arguments, settings="", stdout=subprocess.PIPE):
-        properties = Path(self.folder, "client.properties")
-        properties.write_text(f"bootstrap.servers={self.brokers}\nschema.registry.url={self.url}\n{settings}\n", encoding="utf-8")
-        return self.launch(SERVICE, properties, *arguments, stdout=stdout)
 
     def test_a_restart_after_sigkill_bills_the_remaining_orders(self):
         # The printed keys fill the pipe, so the service cannot finish before it is killed.

@@ -26,6 +26,8 @@ add_test(NAME readme/the_table_of_apis_is_the_codes
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/readme.py" table $<TARGET_FILE:api-table>)
 add_test(NAME readme/the_pages_show_lines_of_the_examples
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/readme.py" blocks)
+add_test(NAME readme/the_steps_of_the_tutorial_lead_to_its_examples
+  COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/tutorial_steps.py" check)
 add_test(NAME readme/links_lead_somewhere_and_each_example_is_listed
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/readme.py" links)
 add_test(NAME readme/the_pages_name_the_tested_versions_of_kafka
@@ -34,7 +36,8 @@ add_test(NAME readme/the_manual_stays_within_its_size
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/size_test.py")
 set_tests_properties(readme/the_table_of_apis_is_the_codes readme/the_pages_show_lines_of_the_examples
   readme/the_pages_name_the_tested_versions_of_kafka readme/the_manual_stays_within_its_size
-  readme/links_lead_somewhere_and_each_example_is_listed PROPERTIES LABELS readme)
+  readme/the_steps_of_the_tutorial_lead_to_its_examples readme/links_lead_somewhere_and_each_example_is_listed
+  PROPERTIES LABELS readme)
 
 # Only in a build like that of scripts/demo.
 if(CMAKE_GENERATOR STREQUAL "Ninja" AND CMAKE_BUILD_TYPE STREQUAL "Release" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND
