@@ -100,7 +100,9 @@ class scene {
 
  private:
   [[nodiscard]] kafka::transactional_processor_config processor_config() const {
-    return {config, {.bootstrap_servers = config.bootstrap_servers, .transactional_id = topic}, {topic}};
+    kafka::producer_config writing{.bootstrap_servers = config.bootstrap_servers, .transactional_id = topic};
+    writing.buffer_memory = std::size_t{256} << 20U;  // it also bounds the held output
+    return {config, writing, {topic}};
   }
 
   void run_processor(const handler& handle) {
@@ -156,16 +158,21 @@ double time_until_handled(scene& on, std::size_t count, std::size_t units, const
   return meter.microseconds_per(units);
 }
 
-/// An outage holds back one record for each key or partition, until the handler has failed three times for each.
+/// An outage of four seconds holds back one record for each key or partition. Each is retried every second.
 double time_outage(scene& on, std::size_t records) {
   const kafka::dead_letter_topic letters = kafka::dead_letters_to(on.writer, on.output);
-  on.config.on_failure = {.attempts = 1, .backoff = 1s, .backoff_max = 1h, .dead_letters = letters};
+  on.config.on_failure = {.attempts = 1, .backoff = 1s, .backoff_max = 1s, .dead_letters = letters};
   on.config.on_failure.letter_allowance = 0;
   on.config.prefetch_bytes_max = std::size_t{256} << 20U;
   std::atomic<std::size_t> calls = 0;
-  return time_until_handled(on, records, records, [&](const kafka::record_view&, kafka::transactional_output*) {
-    if (++calls <= 3 * records) throw std::runtime_error("the database is down");
-  });
+  const auto end = std::chrono::steady_clock::now() + 4s;
+  const auto insert = [&](const kafka::record_view&, kafka::transactional_output*) {
+    ++calls;
+    if (std::chrono::steady_clock::now() < end) throw std::runtime_error("the database is down");
+  };
+  const double total = time_until_handled(on, records, 1, insert);
+  std::cerr << calls << " calls\n";
+  return total / static_cast<double>(calls);
 }
 
 double held_records(scene& on, std::size_t records) {
@@ -292,11 +299,11 @@ std::vector<growth_case> cases_for(const std::string& brokers) {
   const std::vector<std::string> processors{"processor", "async processor"};
   const std::vector<std::string> readers{"run", "catch_up", "async_run", "async_catch_up"};
   return {
-      {"records", "records that the allowance holds back: a record", 10'000, parallel, in_scene(held_records)},
-      {"partitions", "partitions that it holds back: a partition", 1000, sequential, in_scene(held_partitions)},
+      {"records", "records that the allowance holds back: a call", 10'000, parallel, in_scene(held_records)},
+      {"partitions", "partitions that it holds back: a call", 1000, sequential, in_scene(held_partitions)},
       {"halving", "records of a batch, of which one is bad: a record", 500, batches, in_scene(halved_batches)},
       {"output", "outputs of one call: an output", 1000, processors, in_scene(output_of_call)},
-      {"held", "outputs behind a failing record: an output", 5000, {"async processor"}, in_scene(output_behind_record)},
+      {"held", "outputs behind a failing record: an output", 10'000, {"async processor"}, in_scene(output_behind_record)},
       {"table", "partitions of 100 records: a partition", 1000, readers, in_scene(many_partitions)},
       {"json", "items of an Avro array: 1,000 items", 1000, {"to_json", "async_to_json"}, to_json},
   };

@@ -154,8 +154,14 @@ void current_poll::postpone_until_due() {
 
 void current_poll::leave_unprocessed() {
   partition_->received = partition_->processed;
-  // This comes first, because it reports the progress only of partitions that are not skipped.
-  apply_partition_changes();
+  // This comes first, because only the progress of partitions that are not skipped is reported.
+  if (engine_.change_count() != applied_change_count_) {
+    apply_partition_changes();
+  } else {
+    // In an outage, a record fails in each partition of the poll. So the others are left out.
+    const std::lock_guard lock(mutex_);
+    report_partition(record_->to_topic_partition(), *partition_);
+  }
   partition_->skip_rest();
 }
 

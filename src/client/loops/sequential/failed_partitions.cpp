@@ -16,6 +16,10 @@ namespace {
 /// room in prefetch_bytes_max, than that all waiting partitions are fetched again.
 constexpr std::chrono::seconds usual_wait_max{1};
 
+/// A check and the poll that follows it look at every failed partition. So checks are this far apart for each hundred
+/// of them, and the retries that become due meanwhile share one.
+constexpr std::chrono::milliseconds check_interval_per_hundred{1};
+
 }  // namespace
 
 failed_partitions::identity failed_partitions::identity_of(const record_view& record) const {
@@ -123,9 +127,10 @@ std::vector<record_chunk> failed_partitions::take_due() {
   const steady_time now = after({});
   const std::uint64_t change_count = engine_.change_count();
   if (change_count != checked_change_count_) check_soon();
-  if (now < next_check_) return {};
+  if (now < std::max(next_check_, earliest_check_)) return {};
   checked_change_count_ = change_count;
   next_check_ = never;
+  earliest_check_ = now + check_interval_per_hundred * (std::ssize(failed_) / 100);
 
   std::vector<record_chunk> out;
   for (auto next = failed_.begin(); next != failed_.end();) {

@@ -57,7 +57,9 @@ class failed_partitions {
   /// from polling.
   [[nodiscard]] std::vector<record_chunk> take_due();
   /// When to call take_due() again at the latest.
-  [[nodiscard]] steady_time next_check() const noexcept { return std::min(next_check_, keeps_fetched_until_); }
+  [[nodiscard]] steady_time next_check() const noexcept {
+    return std::min(std::max(next_check_, earliest_check_), keeps_fetched_until_);
+  }
   void check_soon() noexcept { next_check_ = {}; }
 
   /// Suspends partitions whose revocation waits for dead letters. Their records are not retried.
@@ -110,6 +112,8 @@ class failed_partitions {
   /// take_due() examines `failed_` at this time, or when consumer_engine::change_count() differs from this value.
   steady_time next_check_ = never;
   std::uint64_t checked_change_count_ = 0;
+  /// It does not do so before this time.
+  steady_time earliest_check_{};
   /// Until then, the fetched records of suspended partitions are not dropped for others. `never` while they may be.
   steady_time keeps_fetched_until_ = never;
   /// The last take_due() has returned records.
