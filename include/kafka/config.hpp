@@ -205,7 +205,8 @@ struct producer_config {
   send_hook on_send = {};
   /// The most threads that compress batches at a time, so that neither sends nor the IO thread do. They start under
   /// load, end when idle, and are shared by the clients of the process. -1: one for each processor that the CPU
-  /// affinity and the container's quota allow. 0: none.
+  /// affinity and the container's quota allow. 0: none. While they have time, they also encrypt large requests for TLS,
+  /// even without compression.
   std::int32_t compression_threads = 0;
   /// If set, all batches are compressed on this executor instead. Records keep their order. They time out if it does
   /// not run, so do not block all its threads in calls of the producer.
@@ -374,8 +375,8 @@ struct consumer_config {
   /// for a seek. A first position counts only if it follows a recreation or a failover. Runs where on_partition_end
   /// does. Without this handler, each move is logged as an error.
   position_move_handler on_position_moved = {};
-  /// The most threads that decompress batches at a time, before they are polled; see
-  /// producer_config::compression_threads. unpack_on takes precedence.
+  /// The most threads that decompress batches at a time, before they are polled, and decrypt large responses over TLS;
+  /// see producer_config::compression_threads. unpack_on takes precedence.
   std::int32_t compression_threads = 0;
   /// Collects records into larger batches: polls and loops hold back fewer records than this, for at most
   /// poll_wait_max after the first of them has arrived. At most poll_records_max. Not for share consumers.

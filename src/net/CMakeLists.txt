@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
-# Only connection, connection_pool, resolver, stream and http_fetch do IO; the rest is pure and runs in the simulation as well.
+# Only connection, connection_pool, resolver, stream, stream_loan and http_fetch do IO; the rest is pure and runs in the simulation as well.
 kafka_sources(asio_kafka_fast GROUP client
   connection.cpp
   connection_pool.cpp
+  connection_workers.cpp
   inflight.cpp
-  session.cpp)
+  session.cpp
+  stream.cpp
+  stream_loan.cpp)
 kafka_sources(asio_kafka_small GROUP drivers
   connection_proxy.cpp
   dialer.cpp

@@ -7,6 +7,7 @@
 #include <span>
 #include <utility>
 
+#include "base/assertion.hpp"
 #include "base/error_parts.hpp"
 #include "system/addresses.hpp"
 
@@ -34,11 +35,6 @@ std::size_t size_of(std::span<const std::span<const std::byte>> pieces) noexcept
   std::size_t out = 0;
   for (const std::span<const std::byte> piece : pieces) out += piece.size();
   return out;
-}
-
-/// As after any lost connection, the requests are sent again.
-error no_memory_for_response(const std::string& peer) {
-  return error_parts::about(peer, {client_errc::connection_lost, "out of memory for a response"});
 }
 
 }  // namespace
@@ -197,6 +193,7 @@ void connection::send(request what) {
 }
 
 void connection::close(const error& why) {
+  recall();
   if (!session_.was_ready()) stream_.abandon();
   session_.close(why);
   shut();
@@ -211,6 +208,7 @@ void connection::detach() {
 
 /// Ends all pending operations at once, as cancelled.
 void connection::shut() {
+  recall();
   if (look_up_ != 0 && names_) names_->cancel(look_up_);
   look_up_ = 0;
   names_ = nullptr;
@@ -219,28 +217,57 @@ void connection::shut() {
   timer_at_ = never;
 }
 
-void connection::read() try {
-  if (session_.is_closed()) return;
-  stream_.expect(session_.missing_bytes());
-  stream_.async_read_some(
-      socks_ ? socks_->prepare() : session_.prepare(),
-      [self = shared_from_this()](const io::status& failure, std::size_t count) { self->on_read(failure, count); });
-} catch (const std::bad_alloc&) {
-  close(no_memory_for_response(route_.name()));
+/// As after any lost connection, the requests are sent again.
+void connection::close_for_lack_of_memory() {
+  close(error_parts::about(route_.name(), {client_errc::connection_lost, "out of memory for a response"}));
 }
 
-void connection::on_read(const io::status& failure, std::size_t count) {
+void connection::read() try {
   if (session_.is_closed()) return;
+  KAFKA_ASSERT(!is_lent(), "a read begins only while the stream is here");
+  is_reading_ = true;
+  const std::size_t missing = session_.missing_bytes();
+  if (is_worth_a_job(missing)) return wait_for_much();
+  stream_.expect(missing);
+  // One TLS record shows the size of a response, and a worker can decrypt the others.
+  const std::size_t limit = missing == 0 && is_under_load(0) ? stream::tls_record_max : SIZE_MAX;
+  const std::span<std::byte> into = socks_ ? socks_->prepare() : session_.prepare();
+  stream_.async_receive(into, limit, [self = shared_from_this(), into](const io::status& failure, std::size_t count) {
+    self->on_received({into, {count, failure}});
+  });
+} catch (const std::bad_alloc&) {
+  close_for_lack_of_memory();
+}
+
+void connection::on_received(const received& what) {
+  if (is_lent()) {
+    held_ = what;
+    return;
+  }
+  is_reading_ = false;
+  on_read(stream_.finish_read(what.into, what.result));
+}
+
+void connection::commit(std::size_t bytes) {
+  if (bytes == 0) return;
+  if (options_->workers) options_->workers->count(bytes);
+  session_.commit(bytes, time());
+}
+
+void connection::on_read(const transfer& plain) {
+  if (session_.is_closed()) return;
+  const io::status& failure = plain.failure;
+  std::size_t count = plain.bytes;
   if (socks_) return on_proxy_read(failure, count);
   if (!session_.was_ready()) handshake_event_ = event::progress{};
-  if (count != 0) session_.commit(count, time());
+  commit(count);
   while (count != 0 && stream_.is_protected() && !session_.is_closed()) {
     try {
       count = stream_.read_on(session_.prepare());
     } catch (const std::bad_alloc&) {
-      return close(no_memory_for_response(route_.name()));
+      return close_for_lack_of_memory();
     }
-    if (count != 0) session_.commit(count, time());
+    commit(count);
   }
   // Without a login, the certificate is the client's identity.
   const bool is_optional = options_->login || options_->may_be_anonymous;
@@ -249,7 +276,7 @@ void connection::on_read(const io::status& failure, std::size_t count) {
   // A failed write has a more precise reason than the end of the stream that follows it.
   if (failure || stream_.is_over()) on_lost(write_failure_ ? write_failure_ : failure);
   run();
-  if (owner_) read();
+  if (owner_ && !is_reading_) read();
 }
 
 void connection::on_lost(const io::status& reason) {
@@ -266,6 +293,7 @@ void connection::on_lost(const io::status& reason) {
 
 /// Writes as much as possible without waiting. Waits only when the socket takes no more.
 void connection::flush() {
+  if (is_lent()) return;
   if (socks_) return write_to_proxy();
   if (!session_.was_opened()) return;  // TLS has its greeting ready before the transport is connected
   // If TLS had no memory for what it writes, no read would report that.
@@ -273,12 +301,15 @@ void connection::flush() {
   while (!waiting_for_room_ && !write_failure_ && (session_.wants_write() || stream_.wants_write())) {
     const std::size_t count = stream_.is_writing() ? 0 : session_.gather(pieces_);
     const auto pieces = std::span(pieces_).first(count);
+    const std::size_t bytes = size_of(pieces);
+    if (options_->workers && lend_write(count, bytes)) return;
     io::status failure;
     const std::size_t taken = stream_.write_now(pieces, failure);
+    if (options_->workers) options_->workers->count(taken);
     if (!stream_.is_writing()) session_.written(taken, time());
     if (failure.outcome == io::outcome::would_block) return wait_for_room();
     if (failure) return on_write_failure(failure);
-    if (taken < size_of(pieces)) return wait_for_room();
+    if (taken < bytes) return wait_for_room();
   }
 }
 
@@ -333,6 +364,8 @@ void connection::run() {
   const auto self = shared_from_this();
   time_ = time();
   running_ = true;
+  // If one job follows another, the timer never finds the stream here.
+  if (loan_ && !is_lent() && time_ >= session_.deadline()) tick_session(time_);
   deliver();
   if (owner_) flush();
   running_ = false;
@@ -376,7 +409,8 @@ void connection::deliver() {
 }
 
 void connection::arm_timer() {
-  const steady_time wanted = std::min({dialer_.deadline(), dialer_.overlap_at(), session_.deadline()});
+  steady_time wanted = std::min({dialer_.deadline(), dialer_.overlap_at(), session_.deadline()});
+  if (is_lent()) wanted = wanted > time() ? std::min(wanted, check_loan_at_) : check_loan_at_;
   if (session_.is_closed() || wanted >= timer_at_) return;
   timer_at_ = wanted;
   timer_->wait_until(wanted, [self = shared_from_this()](bool cancelled) {
@@ -388,6 +422,7 @@ void connection::on_timer() {
   if (session_.is_closed()) return;
   timer_at_ = never;
   const steady_time woken = time();
+  if (is_lent()) return check_loan(woken);
   if (socks_) {
     if (woken >= dialer_.deadline()) on_proxy_timeout();
   } else if (const auto step = dialer_.tick(woken)) {
@@ -395,10 +430,14 @@ void connection::on_timer() {
     stream_.close();
     take(*step);
   }
-  session_.tick(woken, session_.requests() != 0 ? stream_.backlog() : transport_backlog{});
+  tick_session(woken);
   if (auto next = session_.is_closed() ? std::nullopt : dialer_.overlap(woken))
     owner_->on_overdue(*this, std::move(*next));
   run();
+}
+
+void connection::tick_session(steady_time now) {
+  session_.tick(now, session_.requests() != 0 ? stream_.backlog() : transport_backlog{});
 }
 
 }  // namespace kafka::net

@@ -9,7 +9,9 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <variant>
 
+#include "base/process.hpp"
 #include "io/executor.hpp"
 #include "net/connection_event.hpp"
 #include "net/connection_pool.hpp"
@@ -21,6 +23,7 @@
 #include "net/session.hpp"
 #include "net/socks_exchange.hpp"
 #include "net/stream.hpp"
+#include "net/stream_loan.hpp"
 
 namespace kafka::net {
 
@@ -63,11 +66,12 @@ class connection : public std::enable_shared_from_this<connection> {
   void send(request what);
   [[nodiscard]] bool take_back(request_id id) { return session_.take_back(id); }
   void postpone(std::chrono::milliseconds by) noexcept { session_.postpone(by); }
+  /// This and detach() wait for a worker that has begun a job; see stream_loan.
   void close(const error& why);
   /// Closes the socket. Nothing is reported afterwards.
   void detach();
   /// Whether it is connected and has no unanswered request.
-  [[nodiscard]] bool is_idle() const noexcept { return session_.is_ready() && session_.requests() == 0; }
+  [[nodiscard]] bool is_idle() const noexcept { return session_.is_ready() && session_.requests() == 0 && !is_lent(); }
   [[nodiscard]] connection_id id() const noexcept { return id_; }
   [[nodiscard]] bool is_continued_by(const connection& other) const noexcept {
     return dialer_.is_continued_by(other.dialer_);
@@ -79,6 +83,14 @@ class connection : public std::enable_shared_from_this<connection> {
   void run_held();
 
  private:
+  enum class purpose : std::uint8_t { none, reading, writing };
+  /// The two ways in which a pending read ends.
+  struct received {
+    std::span<std::byte> into;
+    transfer result;
+  };
+  struct readable {};
+
   void look_up();
   void take(const dialer::step& step);
   void connect(const std::string& address);
@@ -87,7 +99,10 @@ class connection : public std::enable_shared_from_this<connection> {
   void start_session();
   void connect_without_certificate();
   void read();
-  void on_read(const io::status& failure, std::size_t count);
+  void on_received(const received& what);
+  void on_read(const transfer& plain);
+  void commit(std::size_t bytes);
+  void close_for_lack_of_memory();
   void flush();
   void wait_for_room();
   void log_in_again();
@@ -103,6 +118,22 @@ class connection : public std::enable_shared_from_this<connection> {
   /// Acts on the state of the exchange: reads on, starts the session, or closes it.
   void follow_proxy();
 
+  // In connection_workers.cpp.
+  [[nodiscard]] bool is_lent() const noexcept { return lent_for_ != purpose::none; }
+  [[nodiscard]] bool is_under_load(std::size_t about_to_move) const;
+  [[nodiscard]] bool is_worth_a_job(std::size_t bytes) const;
+  void wait_for_much();
+  void on_readable();
+  /// For the `bytes` that were gathered into this many `pieces`. False if the caller has to write them.
+  [[nodiscard]] bool lend_write(std::size_t pieces, std::size_t bytes);
+  [[nodiscard]] bool lend(const stream_loan::job& what);
+  void on_job_done();
+  void check_loan(steady_time now);
+  void resume();
+  void recall();
+  void leave_to_parent() noexcept;
+  void report_written(std::size_t bytes);
+
   [[nodiscard]] steady_time time() const;
   void schedule();
   void run();
@@ -110,6 +141,7 @@ class connection : public std::enable_shared_from_this<connection> {
   void shut();
   void arm_timer();
   void on_timer();
+  void tick_session(steady_time now);
 
   io::executor_ptr executor_;
   std::shared_ptr<const connection_options> options_;
@@ -118,6 +150,7 @@ class connection : public std::enable_shared_from_this<connection> {
   route route_;
   std::string peer_;  // the advertised address
   broker_identity meant_;
+  process_origin origin_;
   connection_owner* owner_ = nullptr;
   resolver* names_ = nullptr;
   resolver::ticket look_up_ = 0;
@@ -131,16 +164,23 @@ class connection : public std::enable_shared_from_this<connection> {
   unsigned attempt_ = 0;                             // distinguishes the current connect from one that timed out
   steady_time first_connect_at_ = never;             // of all sockets for this connection
   std::optional<connection_event> handshake_event_;  // not yet reported
+  bool is_reading_ = false;                          // a read is pending, or its end is held
   bool waiting_for_room_ = false;
   bool scheduled_ = false;
   bool running_ = false;
-  steady_time time_{};  // while running_
+  steady_time time_{};  // of the present or last run()
   io::status write_failure_;
   error certificate_rejection_;  // of the first transport; the second one shows no certificate
 
   login_attempt login_;  // until the transport is connected
   std::chrono::system_clock::time_point login_expires_{};
   std::array<std::span<const std::byte>, stream::pieces_max> pieces_;
+
+  purpose lent_for_ = purpose::none;
+  std::variant<std::monostate, received, readable> held_;  // how the read has ended while the stream was lent
+  steady_time check_loan_at_ = never;
+  steady_time without_workers_until_{};  // after none has come in time
+  std::unique_ptr<stream_loan> loan_;    // from the first job on; last, because its destructor waits for the worker
 };
 
 }  // namespace kafka::net

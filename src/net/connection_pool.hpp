@@ -21,6 +21,8 @@
 
 namespace kafka::net {
 
+class tls_workers;
+
 /// The connection that needs a login. To log in again, it needs credentials that expire after `later_than`.
 struct login_request {
   std::string host;
@@ -61,11 +63,13 @@ struct connection_options {
   bool may_be_anonymous = false;
   /// See dial_options::fails_fast.
   bool fails_fast = false;
+  /// Null: all of TLS runs on the executor.
+  std::shared_ptr<tls_workers> workers = {};
 };
 
 /// All connections of one client. Every call, including the destructor, must be made on the given executor. The
-/// observer is called there, too. The pool must be destroyed before the execution context. Its destructor never blocks,
-/// and the observer is not called afterwards.
+/// observer is called there, too. The pool must be destroyed before the execution context. Its destructor waits only
+/// for the jobs that workers have begun, and the observer is not called afterwards.
 class connection_pool {
  public:
   /// `observer` must outlive the pool.

@@ -103,8 +103,8 @@ class session {
   /// Whether gather() has bytes to return.
   [[nodiscard]] bool wants_write() const noexcept;
   /// Fills `out` with the next bytes to write, in order, and returns the number of pieces. The bytes stay valid until
-  /// written() is called, even if the session is closed, at most as long as the session lives. One write at a time: the
-  /// next gather() must follow written().
+  /// written() is called, even if the session is closed, at most as long as the session lives. Without a written() in
+  /// between, the next gather() begins with the same bytes.
   [[nodiscard]] std::size_t gather(std::span<std::span<const std::byte>> out);
   /// The transport took exactly `count` bytes of the last gather(), and certainly no others.
   void written(std::size_t count, steady_time now);

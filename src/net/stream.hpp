@@ -4,10 +4,12 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <span>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include "io/executor.hpp"
@@ -17,6 +19,12 @@
 #include "system/socket.hpp"
 
 namespace kafka::net {
+
+/// The result of a read or write. Bytes may have been moved before a failure.
+struct transfer {
+  std::size_t bytes = 0;
+  io::status failure = {};
+};
 
 /// The bytes of one connection, in both directions, over TCP or TLS.
 /// Used on the executor. Handlers get an io::status, and those of reads a count. At most one read and one wait at a
@@ -82,13 +90,13 @@ class stream {
   [[nodiscard]] bool is_own_peer() const noexcept { return socket_->is_own_peer(); }
 
   /// The peer will send at least `count` more bytes. The next reads wait until many of them are there, which saves most
-  /// of the wake-ups while a large response arrives.
-  void expect(std::size_t count) noexcept {
+  /// of the wake-ups while a large response arrives. They wait for `enough` at most.
+  void expect(std::size_t count, std::size_t enough = wake_bytes_max) noexcept {
     if (tls_) tls_->expect(count);
     if (!system::has_receive_low_watermark) return;
     // Up to one TLS record of them may have left the socket already.
     const std::size_t coming = count - std::min(count, tls_ ? tls_record_max : 0);
-    const int wanted = coming < wake_bytes_min ? 1 : static_cast<int>(std::min(coming, wake_bytes_max));
+    const int wanted = coming < wake_bytes_min ? 1 : static_cast<int>(std::min(coming, enough));
     if (wanted == wake_at_) return;
     wake_at_ = wanted;
     socket_->set(io::socket::option::receive_low_watermark, wanted);  // if that fails, it wakes up more often
@@ -103,21 +111,44 @@ class stream {
   /// May complete with neither bytes nor an error: TLS then has something to write.
   template <class Handler>
   void async_read_some(std::span<std::byte> into, Handler&& handler) {
-    const std::span<std::byte> room = tls_ ? tls_->prepare() : into;
-    if (wake_at_ == 1 || !tls_) {
-      return socket_->read(room, [this, into, handler = std::forward<Handler>(handler)](const io::status& failure,
-                                                                                        std::size_t count) mutable {
-        finish_read(into, failure, count, handler);
-      });
-    }
-    // A read would take at once what is there, however little. Decrypting that costs more than waiting for more.
-    socket_->wait(io::socket::direction::read,
-                  [this, into, room, handler = std::forward<Handler>(handler)](io::status failure) mutable {
-                    const std::size_t count = failure ? 0 : socket_->read_now(room, failure);
-                    if (failure.outcome == io::outcome::would_block) failure = {};
-                    finish_read(into, failure, count, handler);
-                  });
+    async_receive(
+        into, SIZE_MAX,
+        [this, into, handler = std::forward<Handler>(handler)](const io::status& failure, std::size_t count) mutable {
+          const transfer plain = finish_read(into, {count, failure});
+          handler(plain.failure, plain.bytes);
+        });
   }
+  /// The first half of async_read_some(): takes up to `limit` bytes from the socket. After this call has returned, it
+  /// does not use TLS, so write_much() may run meanwhile.
+  template <class Handler>
+  void async_receive(std::span<std::byte> into, std::size_t limit, Handler&& handler) {
+    std::span<std::byte> room = tls_ ? tls_->prepare() : into;
+    room = room.first(std::min(room.size(), limit));
+    if (wake_at_ == 1 || !tls_) return socket_->read(room, std::forward<Handler>(handler));
+    // A read would take at once what is there, however little. Decrypting that costs more than waiting for more.
+    async_wait_for_bytes([this, room, handler = std::forward<Handler>(handler)](io::status failure) mutable {
+      const std::size_t count = failure ? 0 : socket_->read_now(room, failure);
+      if (failure.outcome == io::outcome::would_block) failure = {};
+      handler(failure, count);
+    });
+  }
+  /// The second half: decrypts what was `received`. `into` is the same as in the first.
+  [[nodiscard]] transfer finish_read(std::span<std::byte> into, const transfer& received) {
+    // Cancelled: the stream may be closed or already have a new TLS channel.
+    if (!tls_ || received.failure.outcome == io::outcome::cancelled) return received;
+    tls_->commit(received.bytes);
+    transfer plain{tls_->decrypt(into), received.failure};
+    if (tls_->failure()) plain.failure = {io::outcome::failed};  // see tls_failure()
+    if (plain.bytes == 0 && !plain.failure && tls_->is_ended()) plain.failure = {io::outcome::end_of_stream};
+    return plain;
+  }
+  /// Calls the handler when the bytes that expect() waits for have arrived, or the connection has ended.
+  template <class Handler>
+  void async_wait_for_bytes(Handler&& handler) {
+    socket_->wait(io::socket::direction::read, std::forward<Handler>(handler));
+  }
+  /// How many bytes can be taken from the socket now.
+  [[nodiscard]] std::size_t available() const noexcept { return socket_->available(); }
   /// Returns more of what the last read received over TLS; 0 if there is no more. Must be called until then.
   std::size_t read_on(std::span<std::byte> into) { return tls_ ? tls_->decrypt(into) : 0; }
   [[nodiscard]] bool is_protected() const noexcept { return tls_ != nullptr; }
@@ -130,6 +161,8 @@ class stream {
     return tls_ ? write_encrypted(pieces, failure) : socket_->write_now(pieces, failure);
   }
   [[nodiscard]] bool is_writing() const noexcept { return unreported_ != 0; }
+  /// How many bytes of the pieces are still being written.
+  [[nodiscard]] std::size_t writing_bytes() const noexcept { return unreported_; }
   /// Whether TLS has something to write: its own messages or encrypted data.
   [[nodiscard]] bool wants_write() const noexcept { return tls_ && !tls_->outgoing().empty(); }
   /// Whether nothing can be written until the peer sends more.
@@ -139,6 +172,16 @@ class stream {
   void async_wait_for_room(Handler&& handler) {
     socket_->wait(io::socket::direction::write, std::forward<Handler>(handler));
   }
+
+  // These two move about `limit` bytes over established TLS, and never wait. Any thread may call them, because they use
+  // the descriptor(), and not Asio's socket. Until they return, nobody else may use TLS or close the stream.
+
+  /// No read may be pending, and read_on() must have returned 0. Having nothing to read is no failure.
+  [[nodiscard]] transfer read_much(native_descriptor socket, std::span<std::byte> into, std::size_t limit);
+  /// Unlike those of write_now(), `pieces` begin with the writing_bytes(), and they are changed. The result may have
+  /// bytes although is_writing().
+  [[nodiscard]] transfer write_much(native_descriptor socket, std::span<std::span<const std::byte>> pieces,
+                                    std::size_t limit);
 
   /// Pending operations end as cancelled.
   void close() noexcept {
@@ -151,19 +194,14 @@ class stream {
   }
   /// Closes without sending what TLS has prepared, which may be the client's certificate.
   void abandon() noexcept { close_socket(); }
-
- private:
-  template <class Handler>
-  void finish_read(std::span<std::byte> into, io::status failure, std::size_t count, Handler& handler) {
-    // Cancelled: the stream may be closed or already have a new TLS channel.
-    if (!tls_ || failure.outcome == io::outcome::cancelled) return handler(failure, count);
-    tls_->commit(count);
-    const std::size_t plain = tls_->decrypt(into);
-    if (tls_->failure()) failure = {io::outcome::failed};  // see tls_failure()
-    if (plain == 0 && !failure && tls_->is_ended()) failure = {io::outcome::end_of_stream};
-    handler(failure, plain);
+  /// The same in a child process, if a thread of the parent may have been inside TLS at the fork. Its state may be
+  /// inconsistent, so it is never freed.
+  void forsake() noexcept {
+    std::ignore = tls_.release();
+    close_socket();
   }
 
+ private:
   void close_socket() noexcept {
     wake_at_ = 1;
     if (close_ && socket_->is_open()) close_(socket_->release());

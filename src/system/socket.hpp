@@ -5,6 +5,7 @@
 
 #include <array>
 #include <cstddef>
+#include <span>
 #include <type_traits>
 
 #include <kafka/types.hpp>
@@ -60,6 +61,10 @@ void prevent_sigpipe(native_descriptor socket) noexcept;
 [[nodiscard]] bool allow_rebinding(native_descriptor socket) noexcept;
 /// The result of a non-blocking connect, once the socket is writable: 0 or a value of the system category.
 [[nodiscard]] int connect_result(native_descriptor socket) noexcept;
+/// Both are for a socket that does not block. They return the number of bytes, or -1 if they fail. Receiving 0 bytes
+/// means that the peer has sent all that it will. Sending never raises SIGPIPE.
+[[nodiscard]] std::ptrdiff_t receive_some(native_descriptor socket, std::span<std::byte> into) noexcept;
+[[nodiscard]] std::ptrdiff_t send_some(native_descriptor socket, std::span<const std::byte> bytes) noexcept;
 /// How many of the written bytes the peer has not acknowledged; 0 if the system does not tell.
 [[nodiscard]] std::size_t unsent_bytes(native_descriptor socket) noexcept;
 

@@ -19,6 +19,13 @@ constexpr int close_on_exec = 0;
 constexpr int close_on_exec = SOCK_CLOEXEC;
 #endif
 
+// Without this flag, the socket has the option of prevent_sigpipe().
+#ifdef MSG_NOSIGNAL
+constexpr int no_signal = MSG_NOSIGNAL;
+#else
+constexpr int no_signal = 0;
+#endif
+
 int prepared(int socket) noexcept {
   if (socket < 0) return no_socket;
   if constexpr (close_on_exec == 0) prevent_inheritance(socket);
@@ -77,6 +84,20 @@ int connect_result(int socket) noexcept {
   int result = 0;
   socklen_t size = sizeof result;
   return ::getsockopt(socket, SOL_SOCKET, SO_ERROR, &result, &size) == 0 ? result : errno;
+}
+
+std::ptrdiff_t receive_some(int socket, std::span<std::byte> into) noexcept {
+  for (;;) {
+    const std::ptrdiff_t count = ::recv(socket, into.data(), into.size(), 0);
+    if (count >= 0 || errno != EINTR) return count;
+  }
+}
+
+std::ptrdiff_t send_some(int socket, std::span<const std::byte> bytes) noexcept {
+  for (;;) {
+    const std::ptrdiff_t count = ::send(socket, bytes.data(), bytes.size(), no_signal);
+    if (count >= 0 || errno != EINTR) return count;
+  }
 }
 
 std::size_t unsent_bytes([[maybe_unused]] int socket) noexcept {

@@ -3,6 +3,7 @@
 #include <ws2tcpip.h>
 
 #include <bit>
+#include <climits>
 #include <type_traits>
 #include <utility>
 
@@ -27,6 +28,10 @@ struct owned_socket {
 
   SOCKET handle;
 };
+
+int as_int(std::size_t size) noexcept {
+  return std::in_range<int>(size) ? static_cast<int>(size) : INT_MAX;
+}
 
 bool read_address(decltype(::getsockname)& function, SOCKET socket, sockaddr_in& address) noexcept {
   int size = sizeof address;
@@ -110,6 +115,14 @@ int connect_result(SOCKET socket) noexcept {
   int size = sizeof result;
   const bool is_known = ::getsockopt(socket, SOL_SOCKET, SO_ERROR, reinterpret_cast<char*>(&result), &size) == 0;
   return is_known ? result : ::WSAGetLastError();
+}
+
+std::ptrdiff_t receive_some(SOCKET socket, std::span<std::byte> into) noexcept {
+  return ::recv(socket, reinterpret_cast<char*>(into.data()), as_int(into.size()), 0);
+}
+
+std::ptrdiff_t send_some(SOCKET socket, std::span<const std::byte> bytes) noexcept {
+  return ::send(socket, reinterpret_cast<const char*>(bytes.data()), as_int(bytes.size()), 0);
 }
 
 std::size_t unsent_bytes(native_descriptor /*socket*/) noexcept {

@@ -113,7 +113,7 @@ kafka_add_test(fake_clients VIRTUAL_TIME SOURCES
     telemetry_test.cpp
     whole_programs_test.cpp)
 if(KAFKA_HAVE_TLS)
-  target_sources(fake_clients PRIVATE client_security_test.cpp rejected_logins_test.cpp)
+  target_sources(fake_clients PRIVATE client_security_test.cpp rejected_logins_test.cpp tls_workers_test.cpp)
 endif()
 
 # Programs that end early, fail or forget a call.

@@ -16,8 +16,11 @@
 #include <kafka/kafka.hpp>
 #include <kafka/registry.hpp>
 
+#include "client/runtime/codec_workers.hpp"
+#include "client/runtime/runtime.hpp"
 #include "support/catch.hpp"
 #include "support/child_process.hpp"
+#include "support/hold_point.hpp"
 
 namespace kafka::test {
 namespace {
@@ -253,6 +256,20 @@ TEST_CASE("a daemon uses an asynchronous producer that was made before its fork,
   context.notify_fork(boost::asio::io_context::fork_parent);
 }
 #endif
+
+TEST_CASE("a child ends a client's workers while one of the parent runs a task") {
+  const auto running = client::make_threaded_runtime({});
+  hold_point in_task;
+  std::optional<client::codec_workers> workers(std::in_place, producer_config{.compression_threads = 1}, *running);
+  in_task.arm();
+  workers->outlet().post([&] { in_task.pass(); }, nullptr);
+  REQUIRE(in_task.wait_until_held());
+  CHECK(result_in_child([&] {
+          workers.reset();
+          return true;
+        }) == "true");
+  in_task.release();
+}
 
 TEST_CASE("a child starts workers of its own while those of the parent are alive") {
   const fake_cluster cluster;

@@ -298,6 +298,18 @@ TEST_CASE_METHOD(workers_fixture, "a producer gets a spare worker although other
   CHECK(census.started == 1);
 }
 
+TEST_CASE("a task that should not wait is refused while its client's workers are busy") {
+  std::atomic<bool> has_run = false;
+  std::function<void()> task = [&] { has_run = true; };
+  std::optional<busy_worker> busy(std::in_place);
+  const auto pool = busy->pool;
+  const auto queue = busy->queue;
+  CHECK_FALSE(pool->post_if_free(queue, task));
+  busy.reset();
+  CHECK(wait_until([&] { return pool->post_if_free(queue, task); }));
+  CHECK(wait_until([&] { return has_run.load(); }));
+}
+
 TEST_CASE("a client without an IO thread gets a spare worker while another client has all workers") {
   std::atomic<bool> has_run = false;
   const busy_worker other;

@@ -331,15 +331,15 @@ constexpr std::array producer_rows{
         "", "transactions_optional", &producer_config::transactions_optional,
         "With `transactional.id`: the producer uses transactions only if its first call is `init_transactions`.", 0, 0,
         truth},
-    producer_row{
-        "compression.threads",
-        "compression_threads",
-        &producer_config::compression_threads,
-        "The most [workers](tuning.md#compression) that compress batches at a time. -1: one per available processor.",
-        -1,
-        1024,
-        {},
-        own},
+    producer_row{"compression.threads",
+                 "compression_threads",
+                 &producer_config::compression_threads,
+                 "The most [workers](tuning.md#compression) that compress batches or encrypt for TLS at a time. -1: "
+                 "one per available processor.",
+                 -1,
+                 1024,
+                 {},
+                 own},
     producer_row{"", "compress_on", &producer_config::compress_on, "Compresses batches on threads of the application."},
 };
 
@@ -552,15 +552,15 @@ constexpr std::array consumer_rows{
     consumer_row{
         "", "on_position_moved", &consumer_config::on_position_moved,
         "Called when the consumer has moved a position by itself. If it is not set, each move is logged as an error."},
-    consumer_row{
-        "compression.threads",
-        "compression_threads",
-        &consumer_config::compression_threads,
-        "The most [workers](tuning.md#compression) that decompress batches at a time. -1: one per available processor.",
-        -1,
-        1024,
-        {},
-        own},
+    consumer_row{"compression.threads",
+                 "compression_threads",
+                 &consumer_config::compression_threads,
+                 "The most [workers](tuning.md#compression) that decompress batches or decrypt TLS at a time. -1: one "
+                 "per available processor.",
+                 -1,
+                 1024,
+                 {},
+                 own},
 };
 
 using admin_row = config_row<admin_config>;

@@ -8,6 +8,7 @@
 #include <mutex>
 #include <utility>
 
+#include "base/process.hpp"
 #include "client/runtime/guarded.hpp"
 #include "client/runtime/runtime.hpp"
 #include "client/runtime/worker_pool.hpp"
@@ -24,8 +25,13 @@ class codec_workers::link {
   /// Returns the shared pool, or null after stop(). The pool is looked up when the first task needs it, and not in the
   /// constructor, because the process may have forked in between.
   [[nodiscard]] std::shared_ptr<worker_pool> pool() {
+    if (has_inherited_pool()) return nullptr;
     const std::lock_guard lock(mutex_);
-    if (!pool_ && !is_stopped_) pool_ = worker_pool::shared(scheduling);
+    if (!pool_ && !is_stopped_) {
+      pool_ = bound_to_process(worker_pool::shared(scheduling));
+      pool_origin_ = process_origin();
+      has_had_pool_ = true;
+    }
     return pool_;
   }
 
@@ -40,6 +46,7 @@ class codec_workers::link {
   }
 
   void stop() {
+    if (has_inherited_pool()) return;  // the parent's tasks never end here
     // Declared before the lock, so that the pool is released, which may join its threads, after the mutex is unlocked.
     std::shared_ptr<worker_pool> last;
     std::unique_lock lock(mutex_);
@@ -70,9 +77,13 @@ class codec_workers::link {
   };
   static inline constinit thread_local const link* current = nullptr;
 
+  [[nodiscard]] bool has_inherited_pool() const noexcept { return has_had_pool_ && pool_origin_.is_inherited(); }
+
   std::mutex mutex_;
   std::condition_variable ended_;
   std::shared_ptr<worker_pool> pool_;
+  process_origin pool_origin_;  // constant once `has_had_pool_` is set
+  std::atomic<bool> has_had_pool_{false};
   std::size_t running_ = 0;
   bool is_stopped_ = false;
 };
@@ -104,6 +115,15 @@ codec_workers::codec_workers(std::int32_t threads, const work_executor& own, con
       };
     }
     queue = std::make_shared<worker_pool::task_queue>(outlet_.threads, on_thread_start, std::move(io_thread));
+    running.share_tls_with([client = link_, queue](std::function<void()> task) {
+      bool is_taken = false;
+      guarded({}, "a job of TLS", [&] {
+        const auto pool = client->works_in_place ? nullptr : client->pool();
+        std::function<void()> checked = [client, task = std::move(task)] { client->run(task); };
+        is_taken = pool && pool->post_if_free(queue, checked);
+      });
+      return is_taken;
+    });
   }
   outlet_.post = [client = link_, queue, own, own_name, log = own ? log : log_handler()](
                      const std::function<void()>& task, const void* partition) {

@@ -14,10 +14,11 @@ namespace kafka::client {
 class runtime;
 
 /// Decides where one client compresses or decompresses batches: on the application's executor, on the process's
-/// worker_pool or, if neither is configured, without any workers. Thread-safe.
+/// worker_pool or, if neither is configured, without any workers. The runtime may use the pool, but not that executor,
+/// for TLS. Thread-safe.
 class codec_workers {
  public:
-  /// `running` must exist until stop().
+  /// `running` must exist until stop(), and must not have been started.
   codec_workers(const producer_config& config, runtime& running);
   codec_workers(const consumer_config& config, runtime& running);
   /// `own` is the application's executor, if any, and `own_name` the name of its setting.

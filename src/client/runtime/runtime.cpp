@@ -21,6 +21,7 @@
 #include "client/runtime/system_resources.hpp"
 #include "client/runtime/thread_start.hpp"
 #include "net/connection_pool.hpp"
+#include "net/tls_workers.hpp"
 #include "system/thread.hpp"
 
 namespace kafka::client {
@@ -50,6 +51,9 @@ class driver final : public runtime, public net::connection_observer, public std
   }
 
   void sweep(buffer_pool& pool) override { sweeper_.add(pool); }
+  void share_tls_with(net::tls_workers::outlet workers) override {
+    if (connecting_.options.tls) connecting_.options.workers = std::make_shared<net::tls_workers>(std::move(workers));
+  }
 
   void start(std::unique_ptr<core> machine, action_sink sink) override {
     alarm_ = std::make_shared<alarm>(strand_, [running = weak_from_this()] {
@@ -327,6 +331,7 @@ class threaded_runtime final : public runtime {
   threaded_runtime& operator=(const threaded_runtime&) = delete;
 
   void sweep(buffer_pool& pool) override { driver_->sweep(pool); }
+  void share_tls_with(net::tls_workers::outlet workers) override { driver_->share_tls_with(std::move(workers)); }
   void start(std::unique_ptr<core> machine, action_sink sink) override {
     driver_->start(std::move(machine), std::move(sink));
   }

@@ -108,6 +108,9 @@ class runtime {
   /// event::operation_cancelled. Any thread.
   virtual void ask_instance_id(event::instance_id_wanted call, instance_id_callback done, std::stop_token stop) = 0;
 
+  /// Lets large reads and writes over TLS run on other threads; see net::tls_workers::outlet. Call it before start().
+  virtual void share_tls_with(std::function<bool(std::function<void()>)> workers) = 0;
+
   /// For the asynchronous operations of the client, which may outlive it.
   const std::shared_ptr<completion_order> completions = std::make_shared<completion_order>();
 

@@ -43,8 +43,11 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
 
   const scheduling how;
 
-  bool post(const std::shared_ptr<task_queue>& to, std::function<void()>& task, const void* partition) {
+  /// Refuses the task if the queue has `unfinished_max` already.
+  bool post(const std::shared_ptr<task_queue>& to, std::function<void()>& task, const void* partition,
+            std::size_t unfinished_max) {
     std::unique_lock lock(mutex_);
+    if (to->unfinished_ >= unfinished_max) return false;
     regular_max_ = std::max(regular_max_, to->running_max_);
     const bool needs_thread = idle_.empty() && alive_ < threads_max_for(*to);
     // A new thread inherits the priority of the thread that starts it, and few processes may raise a priority. So if
@@ -52,6 +55,7 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
     const bool delegates = needs_thread && to->io_thread_ && system::thread_priority().is_below(how.priority);
     if (alive_ == 0 && !delegates && !start_thread(to)) return false;
     to->push(task, partition);
+    ++to->unfinished_;
     line_up(to);
     const bool calls_io_thread = delegates && !std::exchange(to->is_io_thread_called_, true);
     call_next(lock, needs_thread && !delegates);
@@ -176,6 +180,7 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
     lock.lock();
     from->served_ += took;
     --from->running_;
+    --from->unfinished_;
     line_up(from);
   }
 
@@ -218,7 +223,11 @@ worker_pool::~worker_pool() {
 }
 
 bool worker_pool::post(const std::shared_ptr<task_queue>& to, std::function<void()>& task, const void* partition) {
-  return crew_->post(to, task, partition);
+  return crew_->post(to, task, partition, SIZE_MAX);
+}
+
+bool worker_pool::post_if_free(const std::shared_ptr<task_queue>& to, std::function<void()>& task) {
+  return crew_->post(to, task, nullptr, to->running_max_);
 }
 
 }  // namespace kafka::client

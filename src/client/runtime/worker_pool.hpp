@@ -53,6 +53,7 @@ class worker_pool {
     std::list<partition_tasks> waiting_;  // served round robin; each entry has at least one task
     std::unordered_map<const void*, partition_tasks*> by_partition_;
     std::size_t running_ = 0;
+    std::size_t unfinished_ = 0;  // waiting or running
     std::chrono::steady_clock::duration served_{};
     bool is_ready_ = false;
     bool is_io_thread_called_ = false;
@@ -81,6 +82,9 @@ class worker_pool {
   /// no thread and cannot start one.
   [[nodiscard]] bool post(const std::shared_ptr<task_queue>& to, std::function<void()>& task,
                           const void* partition = nullptr);
+  /// The same for a task that the caller should rather do itself than let it wait. Also returns false if the tasks of
+  /// this queue already need all the threads that it may use.
+  [[nodiscard]] bool post_if_free(const std::shared_ptr<task_queue>& to, std::function<void()>& task);
 
  private:
   class crew;

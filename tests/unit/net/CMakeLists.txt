@@ -12,7 +12,7 @@ kafka_add_test(unit_net SOURCES
   slow_transfer_test.cpp
   APART ../../support/heap_watch.cpp)
 kafka_trust_strings(unit_net)
-if(KAFKA_SANITIZE MATCHES "thread")  # the other tests have one thread
+if(KAFKA_SANITIZE MATCHES "thread")  # the other tests have one thread, or let their threads take turns
   return()
 endif()
 
@@ -41,8 +41,12 @@ if(KAFKA_HAVE_TLS)
     tls/tls_channel_test.cpp
     tls/tls_connection_test.cpp
     tls/tls_context_test.cpp
-    tls/tls_source_test.cpp)
+    tls/tls_source_test.cpp
+    tls/tls_workers_test.cpp)
   target_link_libraries(unit_net_access PRIVATE OpenSSL::SSL)
+  if(UNIX AND NOT KAFKA_SANITIZE)  # see support/child_process.hpp
+    target_compile_definitions(unit_net_access PRIVATE KAFKA_TEST_FORKS)
+  endif()
 else()
   target_sources(unit_net_access PRIVATE sasl/sasl_scram_off_test.cpp)
 endif()

@@ -65,6 +65,23 @@ TEST_CASE("the ends of a socket pair are connected and not inherited") {
   }
 }
 
+TEST_CASE("a socket receives what was sent and then the end, and sending to a closed peer fails without a signal") {
+  std::array<native_descriptor, 2> ends{};
+  REQUIRE(open_socket_pair(ends));
+  const std::array sent{std::byte{1}, std::byte{2}};
+  std::array<std::byte, 2> received{};
+  CHECK(send_some(ends[0], sent) == 2);
+  close_socket(ends[0]);
+  CHECK(receive_some(ends[1], received) == 2);
+  CHECK(received == sent);
+  CHECK(receive_some(ends[1], received) == 0);
+  // Where the pair is a TCP connection, the first bytes are accepted.
+  while (send_some(ends[1], sent) >= 0) {
+  }
+  CHECK(last_socket_error() != 0);
+  close_socket(ends[1]);
+}
+
 TEST_CASE("a wakeup pipe is readable from a wake-up until it is silenced") {
   wakeup_pipe one;
   CHECK_FALSE(is_inherited(one.descriptor()));
