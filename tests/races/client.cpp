@@ -29,6 +29,10 @@ template <class Config>
 Config config_of(const round& play) {
   Config config{.bootstrap_servers = play.brokers};
   config.log = [](auto&&...) {};
+  if (play.has_tls()) {
+    config.connection.security.protocol = security_protocol::ssl;
+    config.connection.security.ca_location = play.ca;
+  }
   return config;
 }
 
@@ -39,7 +43,11 @@ producer_config sending_config(const round& play) {
   config.compression_threads = static_cast<std::int32_t>(play.choose("compressing threads", 4));
   config.linger = 10ms * play.choose("linger", 3);
   config.batch_bytes_max = 64'000;
-  if (play.choose("buffer", 2) == 0) config.buffer_memory = 512'000;
+  if (play.has_tls()) {
+    config.request_bytes_max = 2 * round::huge_bytes;
+  } else if (play.choose("buffer", 2) == 0) {
+    config.buffer_memory = 512'000;
+  }
   return config;
 }
 
@@ -59,10 +67,16 @@ consumer_config member_config(const round& play) {
   return config;
 }
 
+producer_config letter_config(const round& play) {
+  auto config = config_of<producer_config>(play);
+  config.request_bytes_max = 2 * round::huge_bytes;
+  return config;
+}
+
 /// The failure policy and the stop_timeout of a round's loops. Destroy it after their consumers.
 class failures {
  public:
-  explicit failures(round& play) : play_(play), writer_(config_of<producer_config>(play)) {}
+  explicit failures(round& play) : play_(play), writer_(letter_config(play)) {}
 
   [[nodiscard]] consumer_config config(const std::string& letters = letter_topic) {
     consumer_config out = member_config(play_);

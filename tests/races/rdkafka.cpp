@@ -20,6 +20,11 @@ handle new_handle(round& play, rd_kafka_type_t type, std::map<std::string, std::
   properties["bootstrap.servers"] = play.brokers;
   properties["statistics.interval.ms"] = "50";
   properties["allow.auto.create.topics"] = "true";
+  if (play.has_tls()) {
+    properties["security.protocol"] = "SSL";
+    properties["ssl.ca.location"] = play.ca;
+    properties["message.max.bytes"] = std::to_string(2 * round::huge_bytes);
+  }
   char reason[512] = "";
   rd_kafka_conf_t* conf = rd_kafka_conf_new();
   for (const auto& [name, value] : properties)

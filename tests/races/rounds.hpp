@@ -3,12 +3,14 @@
 // hide the library's races from the sanitizer.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
 #include <functional>
+#include <random>
 #include <string>
 #include <string_view>
 #include <thread>
@@ -23,12 +25,19 @@ class round {
  public:
   static constexpr std::size_t record_count = 1200;
 
-  round(std::string servers, unsigned number)
-      : brokers(std::move(servers)), name("round-" + std::to_string(number)), number_(number) {}
+  /// Over TLS, one such record puts a client under load, so that its workers take over however slow the sanitizer is.
+  static constexpr std::size_t huge_bytes = 6'000'000;
+
+  round(std::string servers, std::string ca_file, unsigned number)
+      : brokers(std::move(servers)), ca(std::move(ca_file)), name("round-" + std::to_string(number)), number_(number) {}
 
   const std::string brokers;
+  /// The file with the brokers' CA; empty without TLS.
+  const std::string ca;
   /// Of the topic, the group and the transactional id.
   const std::string name;
+
+  [[nodiscard]] bool has_tls() const { return !ca.empty(); }
 
   /// A number below `count`, which is the same for the same `subject` in this round.
   [[nodiscard]] unsigned choose(std::string_view subject, unsigned count) const {
@@ -37,6 +46,8 @@ class round {
 
   /// Large enough for batches to go to the workers. The record's key is its index.
   [[nodiscard]] std::string value(std::size_t index) const {
+    if (has_tls() && index % 600 == 300) return noise().substr(index, huge_bytes);
+    if (has_tls() && index % 60 == 0) return noise().substr(index, 100'000);
     return std::string(200 + index % 7 * 300, static_cast<char>('a' + (index + number_) % 26));
   }
 
@@ -74,6 +85,17 @@ class round {
   }
 
  private:
+  /// Bytes that stay large when they are compressed.
+  static const std::string& noise() {
+    static const std::string made = [] {
+      std::minstd_rand random(1);
+      std::string out(huge_bytes + record_count, ' ');
+      std::ranges::generate(out, [&] { return static_cast<char>(random() >> 8U); });
+      return out;
+    }();
+    return made;
+  }
+
   unsigned number_;
   std::array<std::atomic<bool>, record_count> is_received_{};
   std::atomic<std::size_t> received_ = 0;
@@ -81,8 +103,8 @@ class round {
 
 /// Plays several rounds at a time, so that clients start and end while others use the process's workers.
 inline int play_rounds(int argc, char** argv, void (*play)(round&)) {
-  if (argc != 3) {
-    std::fprintf(stderr, "usage: %s BROKERS SECONDS\n", argv[0]);
+  if (argc != 3 && argc != 4) {
+    std::fprintf(stderr, "usage: %s BROKERS SECONDS [CA_FILE]\n", argv[0]);
     return 2;
   }
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(std::stoi(argv[2]));
@@ -91,13 +113,13 @@ inline int play_rounds(int argc, char** argv, void (*play)(round&)) {
   for (std::jthread& player : players) {
     player = std::jthread([&] {
       do {
-        round next(argv[1], played.fetch_add(1, std::memory_order_relaxed));
+        round next(argv[1], argc == 4 ? argv[3] : "", played.fetch_add(1, std::memory_order_relaxed));
         play(next);
       } while (std::chrono::steady_clock::now() < end);
     });
   }
   players.clear();
-  std::printf("%s: %u rounds\n", argv[0], played.load());
+  std::printf("%s: %u rounds%s\n", argv[0], played.load(), argc == 4 ? " over TLS" : "");
   return 0;
 }
 
