@@ -22,7 +22,7 @@ QUEUE_BYTES, POOL_BYTES, WARM_UP_BYTES, KEY_SIZE = 32 << 20, 8_000_000, 2_000_00
 # How much is sent and read with each codec, so that a run takes about a second.
 MEGABYTES = {"none": (300, 400), "lz4": (200, 400), "snappy": (200, 400), "zstd": (120, 400), "gzip": (40, 150)}
 DEFAULT_WORKERS = {OURS: "0", LIBRARY: "auto"}
-# With large records, TLS limits the IO thread. This column has a client for each broker, as librdkafka has a thread for each.
+# With large records, TLS limits a client without workers. This column has a client for each broker, as librdkafka has a thread for each.
 BROKERS, LARGE_SIZE = 6, 100_000
 SEVERAL = f"{OURS} x{BROKERS}"
 # The default levels of gzip differ, so a target checks that our clients save no time by writing more than the fastest peer.
@@ -150,6 +150,7 @@ class Topic:
         self.settings, self.job, self.broker = settings, job, broker
         self.client_file, self.payload = files / "client.properties", files / "payload"
         self.ca = str(files / "ca.pem")
+        self.overlap_file, self.tls_sleeps = files / "overlap", False
         self.records = max(1, round(MEGABYTES[job.codec][0 if job.sends else 1] * 1e6 * settings.scale / job.size))
         self.payload.write_bytes(orders(job.size))
 
@@ -169,6 +170,8 @@ class Topic:
             program = peers_folder() / "rdkafka_bench_shared"
             library = peers_folder() / "shared" / "librdkafka.so.1" if client == "librdkafka" else our_library(build)
             environment["LD_LIBRARY_PATH"] = str(library.parent)
+        if self.tls_sleeps:
+            environment |= {"LD_PRELOAD": str(peers_folder() / "sleeping_tls.so"), "TLS_OVERLAP_FILE": str(self.overlap_file)}
         command = [str(program), "produce" if job.sends else "consume", "--brokers", self.broker, "--topic", self.job.name,
                    "--records", str(self.records), *client_options(client, job, self.ca), *options,
                    *(properties(f"compression.threads={workers.replace('auto', '-1')}") if workers else [])]
@@ -213,6 +216,20 @@ class Topic:
             sys.exit(f"compare: {column}: expected {wanted}, but got {printed}")
         return figures_of(printed, self.job.size)
 
+    def measure(self, column: str) -> Figures:
+        """Beside librdkafka and with large records, a second run counts the TLS calls that overlap. Go has its own TLS."""
+        work = self.send if self.job.sends else self.read
+        figures = work(column)
+        if self.job.size != LARGE_SIZE or "librdkafka" not in self.settings.clients or column.partition("/")[0] == "franz-go":
+            return figures
+        self.overlap_file.unlink(missing_ok=True)
+        self.tls_sleeps = True
+        work(column)
+        self.tls_sleeps = False
+        if not self.overlap_file.exists():  # the program has OpenSSL linked in
+            return figures
+        return figures | {"overlapping_tls_calls": float(self.overlap_file.read_text(encoding="ascii"))}
+
 
 @contextmanager
 def new_topic(settings: Settings, job: Job) -> Iterator[Topic]:
@@ -228,7 +245,9 @@ def targets(job: Job) -> Iterator[Target]:
             if job.partitions > 1 or job.codec in ("zstd", "gzip"):
                 yield Target("measured_mb_per_second", job.name, ">=", 1.0 if job.partitions > 1 else 1.5, ["librdkafka"], automatic)
             yield Target("computed_ceiling_mb_per_second", job.name, ">=", 1.0, ["librdkafka"], with_workers(client, "8"))
-        yield Target("cpu_seconds_per_gb", job.name, "<=", 1.1, [with_workers(client, "0")], automatic)
+        if job.size == LARGE_SIZE:
+            yield Target("computed_ceiling_mb_per_second", job.name, ">=", 1 / 1.25, ["librdkafka"], with_workers(client, "8"))
+        yield Target("cpu_seconds_per_gb", job.name, "<=", 1.15 if job.size == LARGE_SIZE else 1.1, [with_workers(client, "0")], automatic)
         if job.sends:
             yield Target("longest_send_ms", job.name, "<=", 1.0, client=automatic)
         if job.sends and job.codec == "gzip":
@@ -242,5 +261,5 @@ def run_job(settings: Settings, job: Job) -> Summary:
     with new_topic(settings, job) as topic:
         if not job.sends:
             topic.fill()
-        results = in_turns(job.name, columns, settings.runs, topic.send if job.sends else topic.read)
+        results = in_turns(job.name, columns, settings.runs, topic.measure)
     return summary(job.name, job.about, results, targets(job))

@@ -12,7 +12,7 @@ BASELINE = "baseline"  # another build of asio-kafka
 BASELINE_LIBRARY = "baseline.so.1"  # the librdkafka.so.1 of that build
 PEERS = ("librdkafka", "franz-go")
 JAVA = "java"
-MORE_IS_BETTER = {"records_per_second", "link_percent", "measured_mb_per_second", "computed_ceiling_mb_per_second"}
+MORE_IS_BETTER = {"records_per_second", "link_percent", "measured_mb_per_second", "computed_ceiling_mb_per_second", "overlapping_tls_calls"}
 
 Figures = dict[str, float]
 # For each client, the figures of each round.

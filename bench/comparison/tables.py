@@ -86,6 +86,7 @@ PRODUCTION = {
     "longest_send_ms": ("longest send, ms", "Longest non-blocking send, CPU ms"),
     "peak_rss_mib": ("peak MiB", "Peak memory, MiB"),
     "stored_bytes_per_record": ("stored B/record", "Stored bytes per record"),
+    "overlapping_tls_calls": ("TLS calls at a time", "TLS calls that overlap when they are made to sleep"),
 }
 
 

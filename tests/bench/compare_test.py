@@ -242,7 +242,7 @@ class Production(unittest.TestCase):
         done = compare("--clients", OURS, "--jobs", "*-zstd-24", "--workers", "default", "--scale", "0.05", "--json")
         self.assertEqual(done.returncode, 0, done.stderr)
         sent, read = (each["clients"][OURS] for each in json.loads(done.stdout)["results"])
-        self.assertEqual(set(sent), set(tables.PRODUCTION))
+        self.assertEqual(set(sent), set(tables.PRODUCTION) - {"overlapping_tls_calls"})
         self.assertEqual(set(sent) - set(read), {"longest_send_ms", "stored_bytes_per_record"})
         self.assertGreater(min(each["median"] for each in (*sent.values(), *read.values())), 0)
 
