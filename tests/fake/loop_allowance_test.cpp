@@ -2,6 +2,7 @@
 // failure_policy::letter_allowance in each loop of a group.
 #include <atomic>
 #include <string_view>
+#include <thread>
 
 #include "fake/failing_loop.hpp"
 #include "support/catch.hpp"
@@ -112,6 +113,30 @@ TEST_CASE_METHOD(loop_in_outage, "a loop that holds back commits, rebalances and
   CHECK(result == error());
   CHECK(letter_count() == 10);
   CHECK(metrics().stalls.empty());
+}
+
+TEST_CASE_METHOD(failing_loop, "without on_error, an outage logs each letter, but only one retry a second") {
+  append(numbered(500, "!"));
+  write_letters(2);
+  config.processing_order = processing_order::none;
+  std::atomic<int> retry_lines = 0;
+  std::atomic<int> counting_lines = 0;
+  std::atomic<std::size_t> letter_lines = 0;
+  config.log = [&](log_level, std::string_view text) {
+    if (text.find("is retried in") != std::string_view::npos) ++retry_lines;
+    if (text.find("other retries were not logged") != std::string_view::npos) ++counting_lines;
+    if (text.find("goes to dead") != std::string_view::npos) ++letter_lines;
+  };
+  consumer reader = member(config);
+  const std::jthread loop([&](const std::stop_token& stop) {
+    reader.run_parallel(4, [&](const record_view& record) { handler(record, {}); }, stop);
+  });
+  pass(8s);
+  CHECK(reader.metrics().failures.retries > 1000);
+  CHECK(retry_lines >= 12);
+  CHECK(retry_lines <= 18);
+  CHECK(counting_lines == retry_lines - 10);
+  CHECK(letter_lines == 10);
 }
 
 TEST_CASE_METHOD(failing_loop, "a loop that is started again gets no new allowance") {

@@ -15,11 +15,11 @@ namespace {
 
 constexpr std::size_t reports_max = 256;
 
-/// The error that on_error gets. `consequence` completes a sentence about the record.
-error report_of(const record_view& failed, const error& cause, const std::string& consequence) {
+/// The error that on_error gets. `predicate` completes a sentence about the record.
+error report_of(const record_view& failed, const error& cause, const std::string& predicate) {
   const topic_partition where = failed.to_topic_partition();
   const std::string subject = "offset " + std::to_string(failed.offset()) + " of " + to_string(where);
-  return cause.with_context(subject + " " + consequence).with_partition(where);
+  return cause.with_context(subject + " " + predicate).with_partition(where);
 }
 
 }  // namespace
@@ -109,7 +109,8 @@ failed_record loop_control::schedule_retry(const record_view& failed, const fail
                                            failure_count count) {
   const steady_time retry_at = after(verdict.wait);
   ++engine_.failures.retries;
-  add_report(report_of(failed, verdict.cause, "is retried in " + std::to_string(verdict.wait.count()) + " ms"));
+  const std::string wait = std::to_string(verdict.wait.count()) + " ms";
+  add_report(report_of(failed, verdict.cause, "is retried in " + wait), consequence::retry);
   return failed_record::for_retry(count, retry_at, verdict.hold, engine_.failures.waiting);
 }
 
@@ -123,18 +124,18 @@ failed_record loop_control::start_letter(const record_view& failed, const failur
   letter->content = make_letter(target, failed, {config.group_id, count.attempts, verdict.thrown});
 
   if (letter_sender_ == letter_sender::transaction) {
-    add_report(std::move(report));
+    add_report(std::move(report), consequence::letter);
     return failed_record::for_unsent_letter(count, std::move(letter), engine_.failures.waiting);
   }
   letters_->send(engine_, failed.to_topic_partition(), letter);
-  add_report(std::move(report));
+  add_report(std::move(report), consequence::letter);
   return failed_record::for_sent_letter(count, std::move(letter), engine_.failures.waiting);
 }
 
-void loop_control::add_report(error failure) {
+void loop_control::add_report(error failure, consequence next) {
   {
     const std::lock_guard lock(reports_mutex_);
-    reports_.push_back(std::move(failure));
+    reports_.push_back({std::move(failure), next});
     has_report_backlog_ = reports_.size() >= reports_max;
   }
   const bool is_loop_woken = signals_->has_results.exchange(true);
@@ -150,24 +151,34 @@ void loop_control::report(const loop_options::error_handler& on_error) {
   signals_->has_results = false;
 
   std::unique_lock lock(reports_mutex_);
-  std::vector<error> reports = std::exchange(reports_, {});
+  std::vector<failure_report> reports = std::exchange(reports_, {});
   has_report_backlog_ = false;
   lock.unlock();
   const letter_outbox::failures failed_letters = letters_->take_failures();
-  if (failed_letters.retried) reports.push_back(failed_letters.retried);
+  if (failed_letters.retried) reports.push_back({failed_letters.retried, consequence::letter});
 
   if (engine_.is_abandoned()) return;
   if (const std::optional<std::string> line = allowance_.take_log_line()) engine_.config().log(log_level::error, *line);
-  for (const error& one : reports) {
+  for (const failure_report& one : reports) {
     if (engine_.is_abandoned()) return;  // on_error may destroy the consumer
     if (on_error) {
-      on_error(one);
+      on_error(one.failure);
     } else {
-      engine_.config().log(log_level::error, one.what());
+      log(one);
     }
   }
   if (engine_.is_abandoned()) return;
   if (failed_letters.fatal) throw error(failed_letters.fatal);
+}
+
+void loop_control::log(const failure_report& one) {
+  std::optional<std::string> line;
+  if (one.next == consequence::retry) {
+    line = retry_log_.line_for(one.failure, after({}));
+  } else {
+    line = one.failure.what();
+  }
+  if (line) engine_.config().log(log_level::error, *line);
 }
 
 std::vector<std::shared_ptr<pending_letter>> loop_control::take_acknowledged_letters() {

@@ -21,6 +21,7 @@
 #include "client/progress/failure_rules.hpp"
 #include "client/progress/loop_options.hpp"
 #include "client/progress/loop_signals.hpp"
+#include "client/progress/retry_log.hpp"
 #include "client/progress/revocation_rule.hpp"
 #include "client/progress/shutdown_rule.hpp"
 
@@ -88,8 +89,10 @@ class loop_control {
   [[nodiscard]] unfinished_outcome on_unfinished(const record_view& failed, const std::exception_ptr& thrown,
                                                  const std::stop_token& stop, failure_count count,
                                                  std::uint32_t ticket = 0) noexcept;
+  /// What follows from a failure. Without an error handler, not every retry is logged.
+  enum class consequence : std::uint8_t { retry, letter };
   /// Keeps a failure for report().
-  void add_report(error failure);
+  void add_report(error failure, consequence next);
   /// Whether so many failures wait for report() that no handler should start.
   [[nodiscard]] bool has_report_backlog() const noexcept { return has_report_backlog_.load(std::memory_order_relaxed); }
 
@@ -103,11 +106,17 @@ class loop_control {
   [[nodiscard]] std::vector<std::shared_ptr<pending_letter>> take_acknowledged_letters();
 
  private:
+  struct failure_report {
+    error failure;
+    consequence next;
+  };
+
   [[nodiscard]] failed_record schedule_retry(const record_view& failed, const failure_verdict& verdict,
                                              failure_count count);
   [[nodiscard]] failed_record start_letter(const record_view& failed, const failure_verdict& verdict,
                                            failure_count count, std::uint32_t ticket);
   void on_stop_requested();
+  void log(const failure_report& one);
 
   consumer_engine& engine_;
   letter_allowance& allowance_ = engine_.allowance();
@@ -119,8 +128,10 @@ class loop_control {
   std::atomic<std::uint64_t> jitter_seed_;
 
   std::mutex reports_mutex_;
-  std::vector<error> reports_;
+  std::vector<failure_report> reports_;
   std::atomic<bool> has_report_backlog_{false};
+  /// Only for the polling thread.
+  retry_log retry_log_;
 
   const std::stop_token stop_by_;
   /// The last member, because its constructor calls the callback if a stop has already been requested.

@@ -175,7 +175,9 @@ void blocking_processor::process_poll(const any_handler& handler) {
   }
   process_records(handler);
   poll_->end();
-  control_->report([this](const error& why) { session_.report(why); });
+  loop_options::error_handler on_error;
+  if (session_.has_error_handler()) on_error = [this](const error& why) { session_.report(why); };
+  control_->report(on_error);
   check_callbacks();
   commit_if_due();
 }

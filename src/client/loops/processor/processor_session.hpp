@@ -71,6 +71,7 @@ class processor_session {
   void end_run();
   /// What must end the run; null if nothing does.
   [[nodiscard]] const std::exception_ptr& failure() const noexcept { return failure_; }
+  [[nodiscard]] bool has_error_handler() const noexcept { return static_cast<bool>(callbacks_.on_error); }
   /// Passes an error to on_error, or else to the log.
   void report(const error& failure);
   /// The same for the error of an operation that is retried, which counts towards a stall.

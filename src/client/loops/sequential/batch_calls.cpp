@@ -183,7 +183,7 @@ void batch_calls::on_batch_failed(const std::exception_ptr& thrown) {
   const bool is_first_failure = ends_.empty();
   if (is_first_failure) {
     const std::string what = "a batch of " + std::to_string(count_) + " records is retried in halves";
-    control_.add_report(cause_of(thrown).with_context(what));
+    control_.add_report(cause_of(thrown).with_context(what), loop_control::consequence::retry);
   }
   ends_.push_back(next_);
   repeat_until(index_of(count_ / 2));
