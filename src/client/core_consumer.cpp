@@ -174,6 +174,8 @@ class core::consumer_machines final : public consumer_part {
         if (generation >= 0) core_.out_.log.push_back(line_of_join(group, member_id, generation));
         if (changes.empty()) core_.out_.group_changes.push_back({{}, generation, member_id, true});
       }
+      const bool has_awaited_others = std::exchange(awaits_others_, group_->awaits_others());
+      if (awaits_others_ && !has_awaited_others) core_.out_.log.push_back(line_of_wait_for_others(group));
       for (assignment_change& news : changes) {
         core_.out_.log.push_back(line_of(group, news));
         core_.out_.group_changes.push_back({std::move(news), generation, member_id, false});
@@ -328,6 +330,7 @@ class core::consumer_machines final : public consumer_part {
   std::uint64_t cluster_number_ = 0;
   std::uint64_t looked_at_ = 0;  // cluster_view::version at the last check for missing topics; 0 forces a check
   bool group_is_stalled_ = false;
+  bool awaits_others_ = false;
   std::int32_t reported_generation_ = -1;
   rebalance_timer rebalance_timer_;
 };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A member that does not get into its group, or gets nothing there, says so once, with the group and the last answer.
-// One that only waits for others says nothing. With each protocol.
+// One that only waits for others reports no error. With each protocol.
 #include <algorithm>
 #include <memory>
 #include <vector>
@@ -142,6 +142,20 @@ TEST_CASE("a member that waits for another member to join reports no error") {
   CHECK(patient_group::reported(second).empty());
   self.pass(20s);
   CHECK(second.reading().size() == 1);
+}
+
+TEST_CASE("a member that waits for another member logs that once, and has no stall from then on") {
+  patient_group self(group_protocol::classic);
+  const simulated_member& slow = self.add_member();
+  self.pass(5s);
+  simulated_member& second = self.add_member();
+  self.pass(10s, &slow);
+  CHECK(second.process().take(&client::actions::stalls).back().empty());
+  self.pass(40s, &slow);
+  REQUIRE(second.reading().empty());
+  CHECK(second.process().take(&client::actions::stalls).empty());
+  const auto names_cause = [](const auto& one) { return one.line.find("waiting for other") != std::string::npos; };
+  CHECK(std::ranges::count_if(second.process().take(&client::actions::log), names_cause) == 1);
 }
 
 }  // namespace

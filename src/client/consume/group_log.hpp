@@ -43,4 +43,9 @@ namespace kafka::client {
           "group " + group + ": joined as " + member_id + ", generation " + std::to_string(generation)};
 }
 
+[[nodiscard]] inline action::write_log line_of_wait_for_others(const std::string& group) {
+  return {log_level::info,
+          "group " + group + ": waiting for other members; one that has crashed is dropped after its session timeout"};
+}
+
 }  // namespace kafka::client

@@ -119,6 +119,7 @@ class group_session {
                    steady_time::duration step, std::vector<found_stall>& out);
   /// Why the group has made no progress for long; no error if it has.
   [[nodiscard]] const error& stalled() const noexcept { return stalls_.stalled(); }
+  [[nodiscard]] bool awaits_others() const noexcept { return stalls_.awaits_others(); }
   /// The error with the name of the group.
   [[nodiscard]] error named(const error& why) const;
 

@@ -59,20 +59,24 @@ std::optional<stall> group_stalls::check(const member_state& member, const std::
   if (member.standing != standing::unproven || member.lacks_offsets) {
     joining_.check(member.standing == standing::joining || member.lacks_offsets, member.partitions_waiting, step);
   }
+  if (joining_.lasts() < explained_) explained_ = {};
+  const std::chrono::milliseconds unexplained = joining_.lasts() - explained_;
   idle_.check(member.has_nothing, static_cast<std::uint64_t>(member.generation), step);
   if (idle_.lasts() < stall_check) status_pause_ = status_wanted_after;
 
   const bool is_long_idle = member.has_nothing && idle_.lasts() >= status_wanted_after;
-  const bool may_be_explained = is_long_idle || (member.awaits_group && joining_.lasts() >= status_wanted_after);
+  const bool may_be_explained = is_long_idle || (member.awaits_group && unexplained >= status_wanted_after);
   status_wanted_ = may_be_explained && now >= status_due_;
 
+  // An explanation holds until the next one is overdue, so that the stall does not come and go.
+  const std::chrono::seconds tolerated = awaits_others() ? stall_threshold : stall_check;
   std::optional<stall> out;
-  if (joining_.lasts() >= stall_check) {
-    out = stall{{}, joining_.lasts(), why_waiting()};
+  if (unexplained >= tolerated) {
+    out = stall{{}, unexplained, why_waiting()};
   } else if (const auto free = is_long_idle ? free_partition(topics, view) : std::nullopt) {
     const std::string what = "this member has no partitions, although no member is assigned " + to_string(*free);
     out = stall{{}, idle_.lasts(), {client_errc::timed_out, what}};
-  } else {
+  } else if (unexplained < stall_check) {
     last_refusal_ = {};
   }
   stalled_ = out && out->lasts >= stall_threshold ? out->last_error : error();
@@ -93,11 +97,12 @@ void group_stalls::on_status(std::optional<group_status> status, std::string_vie
   if (state != group_status::awaits_joins && state != group_status::awaits_assignment) return;
   status_.reset();  // during a rebalance, the status does not show who owns the partitions
   idle_ = {};
-  // If the member is waiting for this phase of the rebalance, the wait is no stall, and `joining_` is reset. That does
-  // not apply to a member that the coordinator has rejected: it may be waiting, again and again, for its own former
-  // membership to expire.
+  // If the member is waiting for this phase of the rebalance, the wait so far is explained. That does not apply to a
+  // member that the coordinator has rejected: it may be waiting, again and again, for its own former membership to
+  // expire.
   if (state != awaited_in || was_refused()) return;
-  joining_ = {};
+  explained_ = joining_.lasts();
+  last_refusal_ = {};
   status_pause_ = status_wanted_after;
 }
 

@@ -39,7 +39,10 @@ class group_stalls {
   };
 
   /// Call this when the subscription has changed. The waits so far no longer count.
-  void restart() noexcept { joining_ = idle_ = {}; }
+  void restart() noexcept {
+    joining_ = idle_ = {};
+    explained_ = {};
+  }
   /// The coordinator has responded with this error.
   void on_refusal(error why);
   /// The last error from on_refusal(), where an unusual error has precedence over those of a normal rebalance. A check
@@ -59,6 +62,9 @@ class group_stalls {
   /// Whether the member was waiting for something at the last check.
   [[nodiscard]] bool waits() const noexcept { return joining_.waits() || idle_.waits(); }
 
+  /// Whether the group's description has shown that the member's present wait is for other members.
+  [[nodiscard]] bool awaits_others() const noexcept { return explained_.count() > 0; }
+
   /// Whether to request the group's status now.
   [[nodiscard]] bool take_status_request(steady_time now);
   /// `awaited_in` is the group state in which the coordinator may hold back the response to the member's request in
@@ -73,6 +79,8 @@ class group_stalls {
   /// How long the member has tried to join or to learn its offsets, and how long it has had no partitions.
   stall_clock joining_;
   stall_clock idle_;
+  /// The part of `joining_` in which the group has waited for other members.
+  std::chrono::milliseconds explained_{};
   error stalled_;
   error last_refusal_;
   std::optional<group_status> status_;
