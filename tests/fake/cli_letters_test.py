@@ -108,6 +108,11 @@ class LetterLists(LettersTest):
             ("orders", "billing", 2, 1000, 3000, "no such order"), ("orders", "billing", 1, 5000, 5000, "late")])
         self.assertEqual(self.letters("list")[0][4], ["orders", "billing", "2", "1970-01-01T00:00:01.000Z", "1970-01-01T00:00:03.000Z", "no such order"])
 
+    def test_the_place_that_a_serde_names_makes_no_reason_of_its_own(self):
+        self.write(*(letter(kafka_set(partition=1, offset=offset, message=f"malformed_record: orders-1 at offset {offset}: not framed"))
+                     for offset in range(3)))
+        self.assertEqual([(row[2], row[5]) for row in self.letters("list")[0]], [("3", "malformed_record: not framed")])
+
     def test_headers_that_name_no_record_are_not_a_letter(self):
         short = [[name, "1" if name.endswith("partition") else value] for name, value in spring_set()]
         self.write(*map(letter, (kafka_set(topic=""), kafka_set(topic="t" * 250), kafka_set(partition=-1), kafka_set(partition=2**31),

@@ -27,13 +27,22 @@ bytes_view null_if_empty(std::string_view text) {
   return text.empty() ? bytes_view() : bytes_view(text);
 }
 
+/// A serde's error names its record, which would give each letter a reason of its own.
+std::string common_reason(const letter& one) {
+  std::string out(one.reason);
+  const std::string place = to_string(topic_partition{std::string(one.topic), one.partition}) + " at offset " +
+                            std::to_string(one.offset) + ": ";
+  if (const std::size_t at = out.find(place); at != std::string::npos) out.erase(at, place.size());
+  return out;
+}
+
 void list_letters(const list_options& options, context& work) {
   admin_session admin(options.cluster, work.interrupted);
   const letter_topic topic(options.topic, options.cluster, admin, work);
   letter_counts counts;
   topic.read(topic.spans(), [&counts](const record_view& record, const std::optional<letter>& found) {
     const letter shown = found.value_or(letter{.reason = "(not a dead letter)"});
-    counts.add(shown.topic, shown.group, shown.reason, record.timestamp());
+    counts.add(shown.topic, shown.group, common_reason(shown), record.timestamp());
   });
 
   const std::vector<letter_counts::row> rows = counts.rows();

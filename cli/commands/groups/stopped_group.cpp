@@ -12,8 +12,9 @@ group_type check_idle(admin_session& admin, const std::string& group) {
   if (groups.failure == broker_errc::group_id_not_found) return group_type::unknown;
   if (groups.failure) throw error(groups.failure);
   if (groups.state == group_state::empty || groups.state == group_state::dead) return groups.type;
-  throw error(client_errc::invalid_state, "group " + group + " has active members (its state is " +
-                                              std::string(to_string(groups.state)) + "); stop them first");
+  throw error(client_errc::invalid_state,
+              "group " + group + " has active members (its state is " + std::string(to_string(groups.state)) +
+                  "); stop them first. A static member, or one that has crashed, stays until its session timeout");
 }
 
 std::map<topic_partition, std::int64_t> offsets_before(admin_session& admin, const std::string& group, bool is_share) {
