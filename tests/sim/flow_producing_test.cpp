@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The producer's flow control on random links, against the fixed rules of Java's client and of librdkafka.
+#include <charconv>
 #include <deque>
 #include <memory>
 #include <string>
@@ -195,6 +196,8 @@ class loaded_producer : public producer_fixture {
   bool append_due() {
     for (; appended_ < load_.records.size() && load_.records[appended_].due <= elapsed(); ++appended_) {
       const auto [due, partition] = load_.records[appended_];
+      // Batches with equal bytes would look like one request that is sent again and again.
+      (void)std::to_chars(value_.data(), value_.data() + value_.size(), appended_);
       const message record{.topic = "t", .value = value_, .timestamp = client.now().wall.time_since_epoch().count()};
       client::accumulator::queue& to = records.queue_of("t", partition);
       const auto result = load_.rules.has_notes ? records.append(to, record, client::record_note())
@@ -268,7 +271,7 @@ TEST_CASE("a producer on a random link is at most 20 percent worse than with fiv
 
 TEST_CASE("a producer with librdkafka's defaults is at most 20 percent worse than without any limit", "[seeded]") {
   referee_record record;
-  for (const auto& [seed, is_tuned] : with_tuning(seeds(100, {50315, 70329, 80583, 339160839}))) {
+  for (const auto& [seed, is_tuned] : with_tuning(seeds(100, {50315, 70329, 80583, 339160839, 1799499782819}))) {
     for (const int phase_round_trips : {30, 300}) {
       dice draw{random_source(seed)};
       random_link link(draw);
