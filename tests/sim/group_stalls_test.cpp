@@ -154,8 +154,8 @@ TEST_CASE("a member that waits for another member logs that once, and has no sta
   self.pass(40s, &slow);
   REQUIRE(second.reading().empty());
   CHECK(second.process().take(&client::actions::stalls).empty());
-  const auto names_cause = [](const auto& one) { return one.line.find("waiting for other") != std::string::npos; };
-  CHECK(std::ranges::count_if(second.process().take(&client::actions::log), names_cause) == 1);
+  const auto names_cause = [](const std::string& line) { return line.find("waiting for other") != std::string::npos; };
+  CHECK(std::ranges::count_if(second.process().log(), names_cause) == 1);
 }
 
 }  // namespace
