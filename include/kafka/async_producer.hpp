@@ -92,6 +92,8 @@ class record_argument {
   record_argument& operator=(const record_argument&) = delete;
   ~record_argument() = default;
   [[nodiscard]] const message& get() const noexcept { return *record_; }
+  /// Gives up the data that it owns, if any. What get() has returned stays valid as long as the result.
+  [[nodiscard]] std::shared_ptr<const message> release() && noexcept { return std::move(owned_); }
 
  private:
   std::shared_ptr<const message> owned_;
@@ -215,7 +217,7 @@ class producer {
   template <class... Token, class A = omitted, class B = omitted>
   auto async_send(const message& record, A&& failure = {}, B&& token = {}) {
     const untimed_tail<A, B, Token...> tail(failure, token);
-    return initiate<delivery>(tail.token(), engine_, start_send, record_argument(record), tail.failure());
+    return initiate<delivery>(tail.token(), engine_, send_starter(), record_argument(record), tail.failure());
   }
 
   /// Sends several records, each as async_send does, and completes when just these have their outcomes. The result has
@@ -355,6 +357,20 @@ class producer {
                           error* failure);
   static void start_send(const engine_ptr& engine, result_handler<delivery> handler, const record_argument& record,
                          error* failure);
+  struct send_starter {
+    void operator()(const engine_ptr& engine, result_handler<delivery> handler, const record_argument& record,
+                    error* failure) const {
+      start_send(engine, std::move(handler), record, failure);
+    }
+    /// Frees the argument's copy of the record while that is still in the processor's cache. A coroutine would keep
+    /// it until the operation completes.
+    void operator()(const engine_ptr& engine, result_handler<delivery> handler, record_argument&& record,
+                    error* failure) const {
+      const record_argument borrowed(record.get());
+      const std::shared_ptr<const message> copy = std::move(record).release();
+      start_send(engine, std::move(handler), borrowed, failure);
+    }
+  };
   static void start_send_all(const engine_ptr& engine, result_handler<std::vector<delivery_result>> handler,
                              const records_argument& records, error* failure);
   static void start_flush(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,

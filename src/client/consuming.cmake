@@ -66,6 +66,7 @@ kafka_sources(asio_kafka_consumer_cold GROUP letter_allowance
 # What uses the application's Asio has its own objects, so that other programs link none of it.
 kafka_sources(asio_kafka_more_async_fast GROUP async
   async/async_operation.cpp
+  async/completion_queue.cpp
   facade/async_admin.cpp
   facade/async_consumer.cpp
   facade/async_poll.cpp

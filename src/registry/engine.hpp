@@ -13,7 +13,6 @@
 #include <utility>
 
 #include "base/time.hpp"
-#include "client/runtime/completion_order.hpp"
 #include "io/executor.hpp"
 #include "registry/bounded_cache.hpp"
 #include "registry/lookup.hpp"
@@ -49,9 +48,8 @@ class engine : public std::enable_shared_from_this<engine> {
     strand_->post([self = shared_from_this(), function = std::move(function)] { function(*self); });
   }
 
-  /// For the asynchronous operations, which may outlive the engine.
-  const std::shared_ptr<kafka::client::completion_order> completions =
-      std::make_shared<kafka::client::completion_order>();
+  /// Its address identifies the engine to its asynchronous operations, which may outlive the engine.
+  const std::shared_ptr<const void> identity = std::make_shared<char>();
 
  private:
   /// An id, and the subject that selects its context or an empty text.

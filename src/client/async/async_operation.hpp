@@ -11,8 +11,8 @@
 #include <boost/asio/cancellation_type.hpp>
 #include <boost/asio/dispatch.hpp>
 #include <boost/asio/error.hpp>
-#include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -23,74 +23,27 @@
 #include <kafka/async.hpp>
 #include <kafka/error.hpp>
 
+#include "client/async/completion_queue.hpp"
 #include "client/async/runtime_on_executor.hpp"
 #include "client/engine/client_base.hpp"
 
 namespace kafka::client {
 
-class operation_service;
+template <class Engine>
+[[nodiscard]] std::shared_ptr<completion_queue> completion_queue_of(Engine& client) {
+  return completion_queue::of(executor_of(client.running()), client.running().identity);
+}
 
-/// Keeps the execution context of a completion handler's executor from running out of work.
-using handler_work = boost::asio::executor_work_guard<boost::asio::any_completion_executor>;
-
-/// The state that all pending operations of one client share, to save memory: type-erased executors are large, and a
-/// producer whose buffer is full of small records has very many pending sends.
-struct operation_home {
-  operation_home(operation_service& owner, const boost::asio::any_io_executor& of_client,
-                 std::shared_ptr<completion_order> of_handlers);
-
-  operation_service& service;
-  const boost::asio::any_io_executor executor;
-  /// The same executor in two other forms, which are expensive to derive: the one that asio::post would use, and the
-  /// one that handlers have.
-  const boost::asio::any_io_executor posting;
-  const boost::asio::any_completion_executor for_handlers;
-  const std::shared_ptr<completion_order> order;
-  /// The work guard that is shared by all handlers that run on `executor`. The mutex of operation_service guards it.
-  std::weak_ptr<const handler_work> work;
-};
-
-/// An asynchronous operation whose completion handler has not been posted yet. The handler may own the client that it
-/// waits for, as a coroutine does, so ownership by the client would be a cycle. Instead, the client's execution context
-/// owns the operation, as it does with socket operations, and destroys the handler when the context is destroyed.
-class open_operation {
- public:
-  open_operation(const open_operation&) = delete;
-  open_operation& operator=(const open_operation&) = delete;
-
-  [[nodiscard]] bool over() const noexcept { return over_.load(std::memory_order_acquire); }
-
- protected:
-  open_operation() = default;
-  ~open_operation() = default;
-
-  static void open(const std::shared_ptr<open_operation>& operation, const boost::asio::any_io_executor& executor);
-  /// The same for an operation whose handler runs on the client's executor. Returns the shared work guard.
-  [[nodiscard]] static std::shared_ptr<const handler_work> open_at(operation_home& home,
-                                                                   const std::shared_ptr<open_operation>& operation);
-  /// Returns the operation_home of the client that has this `order`.
-  [[nodiscard]] static std::shared_ptr<operation_home> home_of(const boost::asio::any_io_executor& executor,
-                                                               const std::shared_ptr<completion_order>& order);
-  /// Marks the operation as ended, and removes it from its execution context. Only the first caller gets the operation
-  /// and may take its handler; later callers get null.
-  [[nodiscard]] std::shared_ptr<open_operation> claim();
-
- private:
-  friend class operation_service;
-  /// Destroys the handler without calling it.
-  virtual void drop_handler() = 0;
-
-  operation_service* service_ = nullptr;
-  /// While the operation is in the list of `service_`: its neighbours there, and the service's reference to it.
-  open_operation* previous_ = nullptr;
-  open_operation* next_ = nullptr;
-  std::shared_ptr<open_operation> owner_;
-  std::atomic<bool> over_{false};
-};
+/// The code that a completion handler gets for this outcome.
+[[nodiscard]] inline boost::system::error_code completion_code_of(const error& why) {
+  if (!why) return {};
+  if (why == client_errc::cancelled) return boost::asio::error::operation_aborted;
+  return why.code();
+}
 
 /// Calls a user's completion handler once, on the handler's own executor, and never inside complete(). Keeps that
 /// executor's context running until then. If the execution context is destroyed first, the handler is destroyed without
-/// a call. completion_order keeps the handlers of one client in order.
+/// a call. completion_queue keeps the handlers of one client in order.
 template <class... Result>
 class async_operation final : public open_operation {
  public:
@@ -100,41 +53,33 @@ class async_operation final : public open_operation {
   /// error just before `done` is called.
   template <class Engine>
   [[nodiscard]] static std::shared_ptr<async_operation> open(Engine& client, handler done, error* failure) {
-    const boost::asio::any_io_executor& executor = executor_of(client.running());
-    auto made =
-        std::make_shared<async_operation>(std::move(done), failure, home_of(executor, client.running().completions));
-    const boost::asio::any_completion_executor of_handler =
-        boost::asio::get_associated_executor(made->waiter_->done, made->home_->for_handlers);
-    made->is_at_home_ = of_handler == made->home_->for_handlers;
-    if (made->is_at_home_) {
-      made->waiter_->work = open_at(*made->home_, made);
-    } else {
-      made->waiter_->work = std::make_shared<const handler_work>(of_handler);
-      open_operation::open(made, executor);
-    }
+    auto queue = completion_queue_of(client);
+    auto made = std::make_shared<async_operation>(std::move(done), failure);
+    const auto executor = boost::asio::get_associated_executor(made->done_, queue->executor());
+    completion_queue::open(std::move(queue), made, executor);
     return made;
   }
-  async_operation(handler done, error* failure, std::shared_ptr<operation_home> home)
-      : home_(std::move(home)), waiter_(waiter{nullptr, std::move(done), failure, nullptr}) {}
+  async_operation(handler done, error* failure) : done_(std::move(done)), failure_(failure) {}
 
   [[nodiscard]] bool may_be_cancelled() const {
-    return boost::asio::get_associated_cancellation_slot(waiter_->done).is_connected();
+    return boost::asio::get_associated_cancellation_slot(done_).is_connected();
   }
-  /// Installs `cancel` in the handler's cancellation slot. Call this before anything can complete the operation.
+  /// Installs `cancel(type)` in the handler's cancellation slot. Call this before anything can complete the operation.
   /// `cancel` runs on the thread that emits the cancellation signal, and must lead to a call of complete(). It must own
   /// neither the operation nor the client.
-  void on_cancel_with_type(std::function<void(boost::asio::cancellation_type)> cancel) {
-    auto slot = boost::asio::get_associated_cancellation_slot(waiter_->done);
+  template <class Cancel>
+  void on_cancel_with_type(Cancel cancel) {
+    auto slot = boost::asio::get_associated_cancellation_slot(done_);
     if (!slot.is_connected()) return;
-    slot.assign([cancel = std::move(cancel), order = home_->order](boost::asio::cancellation_type type) {
+    slot.assign([cancel = std::move(cancel), weak = std::weak_ptr(queue())](boost::asio::cancellation_type type) {
       if (type == boost::asio::cancellation_type::none) return;
-      const completion_order::reservation place(*order);
+      const completion_queue::reservation place(weak.lock());
       cancel(type);
     });
   }
-  /// Like on_cancel_with_type(), but calls `cancel` only for the cancellation types in `types`.
-  void on_cancel(std::function<void()> cancel,
-                 boost::asio::cancellation_type types = boost::asio::cancellation_type::all) {
+  /// Like on_cancel_with_type(), but calls `cancel()` only for the cancellation types in `types`.
+  template <class Cancel>
+  void on_cancel(Cancel cancel, boost::asio::cancellation_type types = boost::asio::cancellation_type::all) {
     on_cancel_with_type([cancel = std::move(cancel), types](boost::asio::cancellation_type type) {
       if ((type & types) != boost::asio::cancellation_type::none) cancel();
     });
@@ -142,125 +87,58 @@ class async_operation final : public open_operation {
   /// Installs `take_back`, which is called just before the handler would get a successful result. If `take_back`
   /// returns true, the handler gets operation_aborted instead. Call this before anything can complete the operation.
   void on_result(std::function<bool(Result&...)> take_back) {
-    waiter_->take_back = std::make_unique<std::function<bool(Result & ...)>>(std::move(take_back));
+    take_back_ = std::make_unique<std::function<bool(Result & ...)>>(std::move(take_back));
   }
 
-  /// Posts the handler with this result. Returns false, and drops the result, if the operation has already ended.
+  /// Queues the handler with this result. Returns false, and drops the result, if the operation has already ended.
   /// Callable from any thread.
   bool complete(error why, Result... result) {
-    const auto self = std::static_pointer_cast<async_operation>(claim());
-    if (!self) return false;
-    // Posts to the client's executor first, because the handler's type-erased executor can only dispatch.
-    number_ = home_->order->take_number();
-    home_->posting.execute(completion(self, std::move(why), std::move(result)...));
+    if (!end()) return false;
+    if (why) why_ = std::move(why);
+    result_.emplace(std::move(result)...);
+    make_due();
     return true;
   }
   bool fail(error why) { return complete(std::move(why), Result{}...); }
 
+  /// A number by which a cancellation finds the operation in the engine, or 0. It is here to save an allocation.
+  std::atomic<std::uint64_t> engine_number{0};
+
  private:
-  struct waiter {
-    void deliver(error why, Result... result) {
-      work.reset();
-      // The slot is cleared only here, because it may be used only on the handler's executor, where the user emits the
-      // cancellation signal.
-      boost::asio::get_associated_cancellation_slot(done).clear();
-      if (!why && take_back && (*take_back)(result...)) {
-        why = cancelled_by_user();
-        ((result = Result{}), ...);
-      }
-      boost::system::error_code code;
-      if (why == client_errc::cancelled) {
-        code = boost::asio::error::operation_aborted;
-      } else if (why) {
-        code = why.code();
-      }
-      if (failure != nullptr) *failure = std::move(why);
-      std::move(done)(code, std::move(result)...);
+  void deliver() override {
+    // The engine may keep the operation for longer than these should live.
+    handler done = std::move(done_);
+    const auto take_back = std::move(take_back_);
+    error why = std::move(why_);
+    std::tuple<Result...> result = std::move(*result_);
+    result_.reset();
+
+    // The slot is cleared only here, because it may be used only on the handler's executor, where the user emits the
+    // cancellation signal.
+    boost::asio::get_associated_cancellation_slot(done).clear();
+    const bool is_taken_back = !why && take_back && std::apply(*take_back, result);
+    if (is_taken_back) {
+      why = cancelled_by_user();
+      result = std::tuple<Result...>();
     }
-
-    std::shared_ptr<const handler_work> work;
-    handler done;
-    error* failure;
-    std::unique_ptr<std::function<bool(Result&...)>> take_back;
-  };
-
-  /// The task that is posted to the client's executor to dispatch the handler. The task owns the `waiter`, but leaves
-  /// it inside the operation, because moving a `waiter` is expensive.
-  struct completion {
-    completion(std::shared_ptr<async_operation> claimed, error&& failure, Result&&... values)
-        : of(std::move(claimed)), why(std::move(failure)), result(std::move(values)...) {}
-    completion(completion&&) noexcept = default;
-    ~completion() {
-      if (of) of->drop_handler();
-    }
-
-    std::shared_ptr<async_operation> of;
-    error why;
-    std::tuple<Result...> result;
-
-    void operator()() {
-      if (!of->home_->order->is_next(of->number_)) return early_completion::hold(std::move(*this));
-      if (of->is_at_home_) {
-        const std::shared_ptr<async_operation> ending = std::move(of);
-        waiter to = ending->take_waiter();
-        ending->home_->order->pass(ending->number_);
-        return std::apply([&](Result&... values) { to.deliver(std::move(why), std::move(values)...); }, result);
-      }
-      // Lets the client's next handler proceed even if dispatch() throws, which happens when dispatch() runs other
-      // handlers of a strand and one of them throws.
-      struct passing {
-        std::shared_ptr<async_operation> of;
-        ~passing() { of->home_->order->pass(of->number_); }
-      } const passed{std::move(of)};  // the handler may outlive the client's executor
-      const auto executor = passed.of->waiter_->work->get_executor();
-      boost::asio::dispatch(executor, [to = passed.of->take_waiter(), failure = std::move(why), all = std::move(result),
-                                       order = passed.of->home_->order, number = passed.of->number_]() mutable {
-        order->pass(number);
-        std::apply([&](Result&... values) { to.deliver(std::move(failure), std::move(values)...); }, all);
-      });
-    }
-  };
-
-  /// A completion that has overtaken an earlier one on another thread. It waits for the earlier completion, and the
-  /// execution context owns it during that time.
-  class early_completion final : public open_operation {
-   public:
-    explicit early_completion(completion&& early) : work_(early.of->home_->executor), held_(std::move(early)) {}
-
-    static void hold(completion&& early) {
-      const std::shared_ptr<async_operation> of = early.of;
-      const auto made = std::make_shared<early_completion>(std::move(early));
-      open_operation::open(made, of->home_->executor);
-      of->home_->order->when_next(of->number_, [weak = std::weak_ptr(made)] {
-        const auto due = weak.lock();
-        if (!due || !due->claim()) return;
-        boost::asio::post(due->work_.get_executor(), std::move(*due->held_));
-        due->drop_handler();
-      });
-    }
-
-   private:
-    void drop_handler() override {
-      held_.reset();
-      work_.reset();
-    }
-
-    boost::asio::executor_work_guard<boost::asio::any_io_executor> work_;
-    std::optional<completion> held_;
-  };
-
-  [[nodiscard]] waiter take_waiter() {
-    waiter taken = std::move(*waiter_);
-    waiter_.reset();
-    return taken;
+    const boost::system::error_code code = completion_code_of(why);
+    if (failure_ != nullptr) *failure_ = std::move(why);
+    std::apply([&](Result&... values) { std::move(done)(code, std::move(values)...); }, result);
   }
-  void drop_handler() override { (void)take_waiter(); }
 
-  /// The handler runs on the client's executor.
-  bool is_at_home_ = false;
-  std::shared_ptr<operation_home> home_;
-  std::uint64_t number_ = 0;
-  std::optional<waiter> waiter_;
+  void drop_handler() override {
+    // The handler is destroyed last, because it may own the client that the others refer to.
+    const handler done = std::move(done_);
+    take_back_.reset();
+    result_.reset();
+  }
+
+  handler done_;
+  error* const failure_;
+  std::unique_ptr<std::function<bool(Result&...)>> take_back_;
+  /// These two are set while the operation is due.
+  error why_;
+  std::optional<std::tuple<Result...>> result_;
 };
 
 /// Runs a call of an engine as an operation. `begin(done, stop)` makes the call, with `done` as its callback, and

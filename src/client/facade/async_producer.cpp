@@ -118,16 +118,16 @@ void producer::start_send(const engine_ptr& engine, result_handler<delivery> han
   // If only the callback can end the operation, the execution context owns it until then. A raw pointer fits into a
   // std::function without an allocation.
   if (!operation->may_be_cancelled()) return void(enqueue(operation.get()));
-  const auto turn = std::make_shared<std::atomic<std::uint64_t>>(0);
-  operation->on_cancel([weak = std::weak_ptr(engine), sending = std::weak_ptr(operation), turn,
-                        topic = std::string(record.get().topic)] {
-    const auto alive = weak.lock();
-    const auto waiting = sending.lock();
-    if (!alive || !waiting) return;
-    const error withdrawn = alive->withdraw(*turn);
-    waiting->fail(withdrawn ? withdrawn : alive->cancelled_in_batch(topic));
-  });
-  *turn = enqueue(operation);
+  operation->on_cancel(
+      [weak = std::weak_ptr(engine), sending = std::weak_ptr(operation), topic = std::string(record.get().topic)] {
+        const auto alive = weak.lock();
+        const auto waiting = sending.lock();
+        if (!alive || !waiting) return;
+        const error withdrawn = alive->withdraw(waiting->engine_number);
+        waiting->fail(withdrawn ? withdrawn : alive->cancelled_in_batch(topic));
+      });
+  const std::uint64_t turn = enqueue(operation);
+  if (turn != 0) operation->engine_number = turn;
 }
 
 void producer::start_room(const engine_ptr& engine, plain_handler handler, error* failure) {

@@ -76,7 +76,8 @@ class outcome_collector final : public client::open_operation {
   static void start(const std::shared_ptr<client::producer_engine>& engine,
                     const std::shared_ptr<send_all_operation>& operation, std::span<const message> records) {
     const auto self = std::make_shared<outcome_collector>(operation, records.size());
-    open(self, executor_of(*engine));
+    const auto queue = client::completion_queue_of(*engine);
+    client::completion_queue::open(queue, self, queue->executor());
     if (operation->may_be_cancelled()) {
       self->remember_topics(records);
       operation->on_cancel([weak = std::weak_ptr(engine), collector = std::weak_ptr(self)] {
@@ -153,7 +154,8 @@ class outcome_collector final : public client::open_operation {
     operation_->complete(std::move(first), std::move(results));
   }
 
-  /// Nothing to do: the execution context also owns `operation_`, and destroys the handler through that object.
+  /// Nothing to do: the handler belongs to `operation_`, which the execution context also owns.
+  void deliver() override {}
   void drop_handler() override {}
 
   const std::shared_ptr<send_all_operation> operation_;

@@ -11,7 +11,6 @@
 
 #include "base/buffer_pool.hpp"
 #include "client/core.hpp"
-#include "client/runtime/completion_order.hpp"
 #include "client/runtime/traffic_meter.hpp"
 #include "io/executor.hpp"
 #include "system/module.hpp"
@@ -111,8 +110,8 @@ class runtime {
   /// Lets large reads and writes over TLS run on other threads; see net::tls_workers::outlet. Call it before start().
   virtual void share_tls_with(std::function<bool(std::function<void()>)> workers) = 0;
 
-  /// For the asynchronous operations of the client, which may outlive it.
-  const std::shared_ptr<completion_order> completions = std::make_shared<completion_order>();
+  /// Its address identifies the client to its asynchronous operations, which may outlive the client.
+  const std::shared_ptr<const void> identity = std::make_shared<char>();
 
  private:
   system::module_hold hold_;  // an asynchronous client starts its first thread later, on its executor
