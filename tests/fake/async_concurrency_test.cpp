@@ -589,6 +589,69 @@ TEST_CASE_METHOD(concurrent_loop, "a concurrent async_run reads little ahead whi
   CHECK(reader->position_of({"t", 0}) <= 300 + static_cast<std::int64_t>(config.poll_records_max));
 }
 
+TEST_CASE_METHOD(concurrent_loop, "a concurrent async_run polls again as soon as its handlers have freed the memory") {
+  // One batch keeps more memory than is allowed, so the loop is full after each poll.
+  constexpr std::size_t total = 20'000;
+  cluster.append("t", 0, std::vector<fake_record>(total, {.value = std::string(40, 'v')}));
+  config.prefetch_bytes_max = 1 << 20;
+  config.poll_records_max = 100;
+  std::size_t count = 0;
+  const auto work = [&](const record_view&) -> task { co_return void(++count); };
+  join().async_run(100, work, new_call().handler());
+  while (count == 0) context.run_one();
+  const auto begun = std::chrono::steady_clock::now();
+  while (count < total) context.run_one();
+  CHECK(std::chrono::steady_clock::now() - begun < 2s);
+}
+
+TEST_CASE_METHOD(concurrent_loop, "the polls of a concurrent async_run grow with the number of its partitions") {
+  constexpr std::int32_t partitions = 2000;
+  cluster.create_topic("wide", partitions);
+  for (std::int32_t partition = 0; partition < partitions; ++partition)
+    cluster.append("wide", partition, std::vector<fake_record>(10, {.value = "v"}));
+  reader.emplace(context, config);
+  reader->subscribe({"wide"});
+  run();
+  await_handled(std::size_t{10} * partitions);
+  CHECK(reader->metrics().poll_records.max == partitions);
+}
+
+TEST_CASE_METHOD(concurrent_loop,
+                 "a loop whose memory is full does not copy its small waiting records again and again") {
+  constexpr std::int32_t partitions = 400;
+  cluster.create_topic("wide", partitions);
+  for (std::int32_t index = 0; index < 40 * partitions; ++index)
+    cluster.append("wide", index % partitions, std::vector<fake_record>(1, {.value = "v"}));
+  config.prefetch_bytes_max = 1 << 20;
+  config.fetch_bytes_max = 64 << 10;
+  reader.emplace(context, config);
+  reader->subscribe({"wide"});
+  const auto work = [this](const record_view& one) {
+    started.push_back(one.offset());
+    return wait(1h);
+  };
+  reader->async_run(2, work, new_call().handler());
+  REQUIRE(run_until([&] { return !started.empty(); }));
+  run_for(5s);
+  const support::heap_watch heap;
+  run_for(1s);
+  CHECK(heap.allocations() < 20'000);
+}
+
+TEST_CASE_METHOD(concurrent_loop, "metrics name the longest running concurrent handler of each partition") {
+  append("abcd");
+  append("efgh", 1);
+  held = {1, 2};
+  run(8);
+  await_handled(4);
+  CHECK(reader->metrics().slow_handlers.empty());
+  run_for(2s);
+  const std::vector<stall> slow = reader->metrics().slow_handlers;
+  REQUIRE(slow.size() == 2);
+  CHECK(mentions(slow[0].last_error, "offset 1"));
+  CHECK(mentions(slow[1].last_error, "offset 1"));
+}
+
 TEST_CASE_METHOD(concurrent_loop, "a concurrent async_run does not allocate for each record") {
   cluster.append("t", 0, std::vector<fake_record>(20'000, {.value = "v"}));
   std::size_t count = 0;

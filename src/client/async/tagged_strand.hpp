@@ -22,10 +22,10 @@ struct strand_tag {
   }
 };
 
-/// What the copies of a tagged_strand share.
+/// What a tagged_strand shares with all that are derived from it.
 struct tagged_state {
   boost::asio::strand<boost::asio::any_io_executor> strand;
-  strand_tag tag;
+  std::uint64_t owner;
   /// Set if `strand` keeps its context from running out of work: the same state without that.
   std::shared_ptr<const tagged_state> untracked = {};
   /// The reverse, while anybody has it.
@@ -34,7 +34,7 @@ struct tagged_state {
   [[nodiscard]] static std::shared_ptr<const tagged_state> track(const std::shared_ptr<const tagged_state>& of) {
     if (auto known = of->untracked ? of : of->tracked.lock()) return known;
     return std::make_shared<const tagged_state>(
-        tagged_state{boost::asio::prefer(of->strand, boost::asio::execution::outstanding_work.tracked), of->tag, of});
+        tagged_state{boost::asio::prefer(of->strand, boost::asio::execution::outstanding_work.tracked), of->owner, of});
   }
 };
 
@@ -47,16 +47,23 @@ class tagged_strand {
   using work = boost::asio::execution::outstanding_work_t;
 
  public:
-  explicit tagged_strand(std::shared_ptr<const tagged_state> state) noexcept : state_(std::move(state)) {}
-  /// The result tracks work. While it exists, the executors that are derived from it do not allocate.
-  tagged_strand(const boost::asio::strand<boost::asio::any_io_executor>& strand, strand_tag tag) {
-    const auto plain = std::make_shared<tagged_state>(tagged_state{strand, tag});
-    plain->tracked = state_ = tagged_state::track(plain);
+  tagged_strand(std::shared_ptr<const tagged_state> state, void* subject) noexcept
+      : state_(std::move(state)), subject_(subject) {}
+  /// The result has no subject, and tracks work. While it exists, the executors that are derived from it do not
+  /// allocate.
+  tagged_strand(const boost::asio::strand<boost::asio::any_io_executor>& strand, std::uint64_t owner) {
+    const auto plain = std::make_shared<tagged_state>(tagged_state{strand, owner});
+    state_ = tagged_state::track(plain);
+    plain->tracked = state_;
   }
+
+  /// The result tracks no work. It shares the state, which so stays in the processor's cache for any number of
+  /// subjects.
+  [[nodiscard]] tagged_strand for_subject(void* subject) const noexcept { return {untracked_state(), subject}; }
 
   template <class Function>
   void execute(Function&& function) const {
-    auto tagged = [own = state_->tag, call = std::forward<Function>(function)]() mutable {
+    auto tagged = [own = strand_tag{state_->owner, subject_}, call = std::forward<Function>(function)]() mutable {
       struct scope {
         strand_tag outer;
         ~scope() { strand_tag::current() = outer; }
@@ -79,21 +86,27 @@ class tagged_strand {
     return state_->untracked ? work(work::tracked) : work(work::untracked);
   }
   [[nodiscard]] tagged_strand<true> require(blocking::never_t /*what*/) const noexcept {
-    return tagged_strand<true>(state_);
+    return tagged_strand<true>(state_, subject_);
   }
   [[nodiscard]] tagged_strand<false> require(blocking::possibly_t /*what*/) const noexcept {
-    return tagged_strand<false>(state_);
+    return tagged_strand<false>(state_, subject_);
   }
   [[nodiscard]] tagged_strand require(work::tracked_t /*what*/) const {
-    return tagged_strand(tagged_state::track(state_));
+    return tagged_strand(tagged_state::track(state_), subject_);
   }
   [[nodiscard]] tagged_strand require(work::untracked_t /*what*/) const noexcept {
-    return tagged_strand(state_->untracked ? state_->untracked : state_);
+    return tagged_strand(untracked_state(), subject_);
   }
   bool operator==(const tagged_strand&) const noexcept = default;
 
  private:
+  [[nodiscard]] const std::shared_ptr<const tagged_state>& untracked_state() const noexcept {
+    return state_->untracked ? state_->untracked : state_;
+  }
+
+  // One more member would not fit into an any_io_executor.
   std::shared_ptr<const tagged_state> state_;
+  void* subject_ = nullptr;
 };
 
 }  // namespace kafka::client

@@ -137,7 +137,8 @@ void consumer_reader::pace_fetching() {
     if (!one.suspended && !one.is_paused_for_memory) continue;
     needs_pacing = true;
     // A suspended partition without fetch results is held too, or what drop_unwanted() drops would come again at once.
-    const std::size_t count = queued[one.version];
+    const auto found = queued.find(one.version);
+    const std::size_t count = found != queued.end() ? found->second : 0;
     const bool holds = count > 1 || (count == 0 && one.suspended);
     if (std::exchange(one.is_paused_for_memory, holds) != holds && !one.paused)
       changed[holds ? 1 : 0].partitions.push_back(where);
@@ -328,7 +329,7 @@ void consumer_reader::drop_unwanted() {
 std::vector<record_chunk> consumer_reader::read_chunks(error& failure, std::size_t records_max, bool only_unprocessed,
                                                        bool whole_batches) {
   std::vector<record_chunk> out;
-  std::size_t room = std::min(records_max, config_.poll_records_max);
+  std::size_t room = records_max;
   group::offsets::positions removals;
   std::uint64_t chosen = 0;
   while (room > 0 && !failure) {

@@ -30,7 +30,9 @@ std::unique_ptr<kept_batch> copy_of(const kept_batch& from, const std::vector<re
                                     kept_memory& memory) {
   std::optional<record_chunk> chunk = copy_records(from.content, which, pool);
   if (!chunk) return nullptr;
-  return std::make_unique<kept_batch>(std::move(*chunk), memory, from.stop);
+  auto copy = std::make_unique<kept_batch>(std::move(*chunk), memory, from.stop);
+  copy->is_copy = true;
+  return copy;
 }
 
 }  // namespace kafka::client

@@ -62,6 +62,8 @@ struct kept_batch {
   std::size_t unfinished = 0;
   /// For the handlers of these records.
   std::stop_token stop;
+  /// Whether copy_of() has made it.
+  bool is_copy = false;
 };
 
 /// Copies the records in `which` into a new batch that keeps no other memory alive. They must belong to `from`, and be

@@ -333,11 +333,13 @@ void key_schedule::prefetch_turns() const noexcept {
   if (first_turn_ == last_turn_) return;
   if (first_turn_ == none) return;
   const partition& next = queues_[first_turn_];
-  if (const ticket later = queues_[next.next_turn].ready; later != none) system::prefetch_for_writing(&slots_[later]);
+  prefetch_slot(queues_[next.next_turn].ready);
   if (next.ready == none) return;
   const slot& one = slots_[next.ready];
   last_of_key_.prefetch(one.key);
-  if (one.same_queue.after != none) system::prefetch_for_writing(&slots_[one.same_queue.after]);
+  prefetch_slot(one.same_queue.after);
+  prefetch_slot(one.left);
+  prefetch_slot(one.right);
 }
 
 key_schedule::ticket key_schedule::take_next(ticket after) {

@@ -49,6 +49,8 @@ class key_schedule {
   KAFKA_ALWAYS_INLINE void prefetch_key(std::uint64_t key) const noexcept { last_of_key_.prefetch(key); }
   /// Takes the next record that is ready. Returns `none` if no record can be taken now.
   [[nodiscard]] ticket take();
+  /// What take() will probably return next, for a prefetch. It may be `none`.
+  [[nodiscard]] ticket likely_next() const noexcept { return first_turn_ == none ? none : queues_[first_turn_].ready; }
   /// Takes the next record with the same key as `after`, for the thread that has taken `after` and will handle both in
   /// order. Returns `none` if there is no such record, or if that record is already taken or freeze() has stopped its
   /// partition.
@@ -59,6 +61,14 @@ class key_schedule {
   bool put_back(ticket one);
   /// Marks a record as handled. All earlier records with its key must be handled too. The ticket may then be reused.
   void finish(ticket one);
+  /// Speeds up the finish() of a record that was taken long ago: what that needs is loaded at once, not piece by piece.
+  KAFKA_ALWAYS_INLINE void prefetch_finish(ticket one) const noexcept {
+    const slot& taken = slots_[one];
+    last_of_key_.prefetch(taken.key);
+    prefetch_slot(taken.same_key.after);
+    prefetch_slot(taken.same_queue.before);
+    prefetch_slot(taken.same_queue.after);
+  }
   /// Marks a record whose handler has started and failed. Later records with its key are blocked until retry(),
   /// finish_failed(), close() or rewind(). Returns false, and drops the record, if close() or rewind() has already
   /// removed it from its partition's queue.
@@ -219,6 +229,9 @@ class key_schedule {
   /// Partitions take turns, so each one's records have left the processor's cache by its next turn. This fetches what
   /// the next two calls of take() need. Unless it is inlined, g++ drops its call as having no effect.
   KAFKA_ALWAYS_INLINE inline void prefetch_turns() const noexcept;
+  KAFKA_ALWAYS_INLINE void prefetch_slot(ticket one) const noexcept {
+    if (one != none) system::prefetch_for_writing(&slots_[one]);
+  }
   void make_ready(ticket one);
   [[nodiscard]] ticket merge(ticket one, ticket other) noexcept;
   /// Updates what take() knows of a partition. Call it after each change of the partition.

@@ -10,11 +10,13 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include <list>
+#include <deque>
 #include <map>
 #include <new>
 #include <optional>
+#include <set>
 #include <stop_token>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -22,6 +24,7 @@
 #include "client/async/tagged_strand.hpp"
 #include "client/loops/async_run.hpp"
 #include "client/loops/parallel/parallel_loop.hpp"
+#include "system/compiler.hpp"
 
 namespace kafka::async {
 
@@ -41,16 +44,14 @@ class concurrent_run : public run_operation, protected client::parallel_loop {
                       records_max_of(options_.concurrency, run_operation::engine_->config()), 2 * options_.concurrency,
                       how),
         time_slice_(std::clamp(engine_.config().max_poll_interval / 10, std::chrono::milliseconds(2),
-                               std::chrono::milliseconds(100))) {
-    add_idle_runner();
-  }
+                               std::chrono::milliseconds(100))) {}
   concurrent_run(const concurrent_run&) = delete;
   concurrent_run& operator=(const concurrent_run&) = delete;
   /// There is something left to do only if the execution context is destroyed while the loop runs.
   virtual ~concurrent_run() {
     concurrent_run::detach();
-    for (auto& [where, runners] : running_) {
-      for (runner& one : runners) release(one.ticket, spent_);
+    for (const runner& one : runners_) {
+      if (one.has_record()) release(one.ticket, spent_);
     }
   }
 
@@ -74,22 +75,22 @@ class concurrent_run : public run_operation, protected client::parallel_loop {
   using parallel_loop::engine_;
   static constexpr ticket none = client::key_schedule::none;
 
-  /// A coroutine that calls the handler for one record after the other, as long as records are ready. Its state is the
-  /// list that it is in: `idle_`, one of `running_`, or `between_records_`.
+  /// A coroutine that calls the handler for one record after the other, as long as records are ready.
   struct runner {
-    std::list<runner>* list = nullptr;
+    [[nodiscard]] bool has_record() const noexcept { return ticket != none; }
+
     client::key_schedule::ticket ticket = none;
     record_view record;
     const std::stop_token* stop = nullptr;
     /// Set if the handler has ended without finishing the record.
     std::optional<client::unfinished_outcome> outcome;
     steady_time begun_at;
-    std::optional<client::tagged_strand<>> executor;
     boost::asio::cancellation_signal cancel;
     bool is_cancelled = false;
     bool has_called_close = false;
+    /// While it has no coroutine: the next such runner.
+    runner* next_idle = nullptr;
   };
-  using runner_ref = std::list<runner>::iterator;
 
   // --- what a processor does differently
 
@@ -127,27 +128,30 @@ class concurrent_run : public run_operation, protected client::parallel_loop {
     return std::min(handlers_max_, coroutines_ + schedule_.ready());
   }
   [[nodiscard]] bool is_handling(const std::vector<topic_partition>& partitions) const override {
-    return std::ranges::any_of(partitions, [this](const topic_partition& where) {
-      const auto found = running_.find(where);
-      return found != running_.end() && !found->second.empty();
+    std::set<std::pair<std::int32_t, std::string_view>> wanted;
+    for (const topic_partition& where : partitions) wanted.emplace(where.partition, where.topic);
+    return std::ranges::any_of(runners_, [&wanted](const runner& one) {
+      return one.has_record() && wanted.contains({one.record.partition(), one.record.topic()});
     });
   }
   [[nodiscard]] std::vector<stall> slow_handlers(steady_time now) override {
-    std::vector<stall> out;
+    std::map<topic_partition, const runner*> slowest;
     const std::lock_guard lock(mutex_);
-    for (const auto& [where, runners] : running_) {
-      if (runners.empty()) continue;
-      const runner& oldest = runners.front();
-      const steady_time::duration lasts = now - oldest.begun_at;
-      if (lasts >= slow_handler) out.push_back(stall_of(where, oldest.record.offset(), lasts));
+    for (const runner& one : runners_) {
+      if (!one.has_record()) continue;
+      if (now - one.begun_at < slow_handler) continue;
+      const runner*& known = slowest[one.record.to_topic_partition()];
+      if (!known || has_begun_earlier(one, *known)) known = &one;
     }
+    std::vector<stall> out;
+    out.reserve(slowest.size());
+    for (const auto& [where, one] : slowest) out.push_back(stall_of(where, one->record.offset(), now - one->begun_at));
     return out;
   }
-
-  void give_up(const std::vector<topic_partition>& partitions, bool may_commit) override {
-    parallel_loop::give_up(partitions, may_commit);
-    const std::lock_guard lock(mutex_);
-    std::erase_if(running_, [](const auto& one) { return one.second.empty(); });
+  /// For records of one partition. The clock may be too coarse to tell.
+  [[nodiscard]] static bool has_begun_earlier(const runner& one, const runner& other) {
+    if (one.begun_at != other.begun_at) return one.begun_at < other.begun_at;
+    return one.record.offset() < other.record.offset();
   }
 
   // --- the loop
@@ -170,7 +174,7 @@ class concurrent_run : public run_operation, protected client::parallel_loop {
     if (coroutines_ > 0) return;
     end_successfully();
     if (!has_result()) return;
-    idle_.clear();  // their executors keep the context running
+    executor_.reset();  // it keeps the context running
     release_callbacks();
     complete();
   }
@@ -252,14 +256,13 @@ class concurrent_run : public run_operation, protected client::parallel_loop {
   }
 
   void cancel_if(bool (*is_chosen)(const runner&)) {
-    // A cancelled handler may end at once, which changes the lists, so they are copied first.
+    // A cancelled handler may end at once, and other runners may then start, so the choice is made first.
     std::vector<runner*> chosen;
-    for (auto& [where, runners] : running_) {
-      for (runner& one : runners) {
-        if (one.is_cancelled || !is_chosen(one)) continue;
-        one.is_cancelled = true;
-        chosen.push_back(&one);
-      }
+    for (runner& one : runners_) {
+      if (!one.has_record() || one.is_cancelled) continue;
+      if (!is_chosen(one)) continue;
+      one.is_cancelled = true;
+      chosen.push_back(&one);
     }
     for (runner* const one : chosen) one->cancel.emit(boost::asio::cancellation_type::terminal);
   }
@@ -271,49 +274,57 @@ class concurrent_run : public run_operation, protected client::parallel_loop {
     const auto [owner, subject] = client::strand_tag::current();
     if (owner != id_) return nullptr;
     auto* const own = static_cast<runner*>(subject);
-    if (own->ticket == none) return nullptr;
+    if (!own->has_record()) return nullptr;
     return own;
   }
 
-  void add_idle_runner() { idle_.emplace_back().list = &idle_; }
+  /// Takes a runner that has no coroutine, or makes one.
+  [[nodiscard]] runner& acquire_runner() {
+    runner* one = first_idle_;
+    if (one) {
+      first_idle_ = one->next_idle;
+    } else {
+      const std::lock_guard lock(mutex_);
+      one = &runners_.emplace_back();
+    }
+    ++coroutines_;
+    return *one;
+  }
 
-  static void move_to(std::list<runner>& to, runner_ref one) noexcept {
-    to.splice(to.end(), *one->list, one);
-    one->list = &to;
+  void release_runner(runner& one) noexcept {
+    one.next_idle = first_idle_;
+    first_idle_ = &one;
+    --coroutines_;
   }
 
   /// A new runner works until its handler suspends, so handlers that never do that need only one.
   void start_runners() {
     while (coroutines_ < handlers_max_ && schedule_.ready() > 0) {
-      KAFKA_ASSERT(!idle_.empty(), "one runner is kept in reserve");
-      const auto one = idle_.begin();
-      ++coroutines_;
-      last_started_ = &*one;
+      runner* one = nullptr;
       try {
-        if (idle_.size() == 1) add_idle_runner();
+        one = &acquire_runner();
+        last_started_ = one;
         const bool has_record = switch_record(one);
-        if (!has_record) {
-          --coroutines_;
-          return;
-        }
+        if (!has_record) return release_runner(*one);
         spawn(one);
       } catch (const std::bad_alloc&) {
-        return on_coroutine_ended(one, std::current_exception());
+        if (one) return on_coroutine_ended(one, std::current_exception());
+        fail(std::current_exception());
+        return post_advance();
       }
     }
   }
 
-  void spawn(runner_ref one) {
+  void spawn(runner* one) {
     const auto on_end = [this, self = shared_from_this(), one](const std::exception_ptr& thrown) {
       on_coroutine_ended(one, thrown);
     };
     // The tag lets calling_runner() recognize the handler.
-    if (!one->executor) one->executor.emplace(strand_, client::strand_tag{id_, &*one});
-    const boost::asio::any_io_executor own = one->executor->require(boost::asio::execution::outstanding_work.untracked);
+    const boost::asio::any_io_executor own = executor_->for_subject(one);
     boost::asio::co_spawn(own, handle_records(one), boost::asio::bind_cancellation_slot(one->cancel.slot(), on_end));
   }
 
-  boost::asio::awaitable<void> handle_records(runner_ref self) {
+  boost::asio::awaitable<void> handle_records(runner* self) {
     do {
       std::exception_ptr thrown;
       try {
@@ -352,10 +363,15 @@ class concurrent_run : public run_operation, protected client::parallel_loop {
   }
 
   /// Ends the runner's record, if it has one, and gives it the next. Returns false if it gets none.
-  [[nodiscard]] bool switch_record(runner_ref self) {
-    spent_.clear();
+  [[nodiscard]] bool switch_record(runner* self) {
+    const bool has_record = lock_and_switch_record(self);
+    free_spent();
+    return has_record;
+  }
+
+  [[nodiscard]] bool lock_and_switch_record(runner* self) {
     const std::lock_guard lock(mutex_);
-    if (self->ticket != none) end_record(self);
+    if (self->has_record()) end_record(self);
     if (schedule_.ready() == 0) return false;
     if (!may_start_handler()) return false;
     if (shutdown_mode() == client::shutdown_mode::immediate) return false;
@@ -363,8 +379,8 @@ class concurrent_run : public run_operation, protected client::parallel_loop {
     // Handlers that never suspend must not keep the executor from its other work for longer than a time slice. If
     // another runner has started a record meanwhile, this one's handler has suspended.
     self->begun_at = std::chrono::steady_clock::now();
-    const bool has_suspended = last_started_ != &*self;
-    last_started_ = &*self;
+    const bool has_suspended = last_started_ != self;
+    last_started_ = self;
     if (!has_suspended && self->begun_at >= slice_ends_at_) {
       post_advance();
       return false;
@@ -374,7 +390,10 @@ class concurrent_run : public run_operation, protected client::parallel_loop {
   }
 
   /// With the lock.
-  void end_record(runner_ref self) {
+  void end_record(runner* self) {
+    // With thousands of handlers, what is known of a record has left the processor's cache when its handler returns.
+    system::prefetch_for_reading(&tasks_[self->ticket].batch);
+    schedule_.prefetch_finish(self->ticket);
     if (!self->outcome) on_record_finished(*self);
     const ticket ended = std::exchange(self->ticket, none);
     if (self->outcome) {
@@ -382,55 +401,62 @@ class concurrent_run : public run_operation, protected client::parallel_loop {
     } else {
       finish(ended, spent_);
     }
-    move_to(between_records_, self);
     if (take_wakeup_request() || has_pending_pause_) post_advance();
   }
 
   /// With the lock.
-  void take_record(runner_ref self) {
+  void take_record(runner* self) {
     self->ticket = schedule_.take();
     const task& taken = tasks_[self->ticket];
     self->record = taken.record;
     self->stop = &taken.batch->stop;
-    lookup_key_.topic = self->record.topic();
-    lookup_key_.partition = self->record.partition();
-    move_to(running_[lookup_key_], self);
+
+    const ticket next = schedule_.likely_next();
+    if (next == none) return;
+    system::prefetch_for_reading(&tasks_[next].record);
+    system::prefetch_for_reading(&tasks_[next].batch);
   }
 
   /// The coroutine still refers to the runner's cancellation signal here, so advance() is not called directly.
-  void on_coroutine_ended(runner_ref self, const std::exception_ptr& thrown) {
-    const bool has_record = self->ticket != none;
+  void on_coroutine_ended(runner* self, const std::exception_ptr& thrown) {
+    const bool has_record = self->has_record();
     KAFKA_ASSERT(thrown || !has_record, "only an exception leaves a runner with a record");
     if (thrown && !has_record) fail(thrown);
     {
       const std::lock_guard lock(mutex_);
       if (has_record) on_unfinished(self->ticket, {.fatal = thrown}, spent_);
       self->ticket = none;
-      move_to(idle_, self);
-      --coroutines_;
+      release_runner(*self);
       if (is_attached()) report_load();
     }
-    spent_.clear();
+    free_spent();
     if (!may_start_handler() || schedule_.ready() > 0) post_advance();
   }
 
+  /// Without the lock. The loop may be waiting for this memory.
+  void free_spent() {
+    if (spent_.empty()) return;
+    spent_.clear();
+    const std::lock_guard lock(mutex_);
+    if (take_wakeup_request()) post_advance();
+  }
+
   const std::uint64_t id_ = client::next_operation_id();
+  /// The executors of all runners are derived from it. It is reset when the loop completes.
+  std::optional<client::tagged_strand<>> executor_{std::in_place, strand_, id_};
   /// How long handlers may follow each other without a call of advance(). While any runs, that is due in half the time.
   const std::chrono::milliseconds time_slice_;
   steady_time slice_ends_at_;
 
-  /// With the lock: the runners that have a record, by its partition, and in the order in which they started it.
-  std::map<topic_partition, std::list<runner>> running_;
-  /// Those that have ended a record. They get the next one, or their coroutine is about to end.
-  std::list<runner> between_records_;
-  /// Those without a coroutine. There is always at least one.
-  std::list<runner> idle_;
+  /// As many as ever had a coroutine at the same time. Their number and their records change only with the lock.
+  /// Metrics and revocations search them all, because an index by partition would cost time for each record.
+  std::deque<runner> runners_;
+  /// The list of those without a coroutine.
+  runner* first_idle_ = nullptr;
   /// The one that has started a record last.
   const runner* last_started_ = nullptr;
   /// How many runners have a coroutine.
   std::size_t coroutines_ = 0;
-  /// For lookups in `running_`. It is reused, so that its string needs no allocation per record.
-  topic_partition lookup_key_;
   /// Batches without records, to be freed without the lock.
   batches spent_;
 

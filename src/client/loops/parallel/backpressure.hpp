@@ -32,6 +32,14 @@ struct backpressure {
     return std::max(least, records_max / 2);
   }
 
+  /// Each poll looks at all partitions, so the application's limit counts once for every 500 of them. Otherwise the
+  /// cost of a record would grow with their number.
+  [[nodiscard]] std::size_t poll_size_max(std::size_t poll_records_max) const noexcept {
+    constexpr std::size_t partitions_per_limit = 500;
+    const std::size_t factor = std::max<std::size_t>(partitions / partitions_per_limit, 1);
+    return std::min(poll_records_max, SIZE_MAX / factor) * factor;
+  }
+
   /// Whether a partition must be suspended. It may use any room that is free. Once the ready records, the unfinished
   /// ones or their bytes reach a limit, it must not have more than its equal share of that.
   [[nodiscard]] bool exceeds_share(const key_schedule& schedule, key_schedule::queue_id queue,

@@ -44,8 +44,6 @@ void parallel_loop::compact_memory() {
   batches spent;
   {
     const std::lock_guard lock(mutex_);
-    // The search takes about 0.1 µs per record, so this gives it a fortieth of the time at most.
-    may_compact_at_ = after({}) + std::chrono::microseconds(4 * schedule_.all().records);
     reclaim_records(spent);
 
     std::vector<ticket> waiting;
@@ -53,6 +51,9 @@ void parallel_loop::compact_memory() {
     std::map<const kept_memory::lease*, waiting_in_buffer> buffers;
     for (const ticket one : waiting) {
       const auto& [record, batch] = tasks_[one];
+      // Its buffer may be much larger than its keys and values, but that of another copy would be the same.
+      const bool is_whole_copy = batch->is_copy && batch->unfinished == batch->content.count;
+      if (is_whole_copy) continue;
       waiting_in_buffer& content = buffers[batch->buffer.get()];
       content.by_batch[batch].push_back(one);
       content.bytes += payload_size(record);
@@ -63,6 +64,9 @@ void parallel_loop::compact_memory() {
       for (const auto& [batch, tickets] : content.by_batch) replace_by_copy(batch, tickets, spent);
     }
     wake_handlers();
+    // The search takes about 0.1 µs per record, so this gives it a fortieth of the time. The pause begins only now,
+    // because copying many small batches can take longer than that, and the handlers must get their turn.
+    may_compact_at_ = after({}) + std::chrono::microseconds(4 * schedule_.all().records);
   }
   spent.clear();
   bytes_after_compaction_ = memory_.bytes();

@@ -66,7 +66,8 @@ std::optional<std::size_t> parallel_loop::reserve_for_poll() try {
   wake_below_records_ = 0;
 
   const std::size_t fitting = (limit - kept) / (2 * record_bytes_) + 1;
-  const std::size_t wanted = std::min({fitting, engine_.config().poll_records_max, limits_.poll_size(schedule_)});
+  const std::size_t allowed = limits_.poll_size_max(engine_.config().poll_records_max);
+  const std::size_t wanted = std::min({fitting, allowed, limits_.poll_size(schedule_)});
   // Allocate before the poll: if an allocation failed afterwards, polled records that never reached the key_schedule
   // would count as processed.
   tasks_.reserve(schedule_.reserve(wanted));
