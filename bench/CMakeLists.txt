@@ -6,8 +6,8 @@ add_executable(scaled_work scaled_work.cpp)
 set_target_properties(scaled_work PROPERTIES CXX_EXTENSIONS OFF)
 target_link_libraries(scaled_work PRIVATE asio_kafka::registry asio_kafka::fake)
 
-# The consumer of bench/concurrency.
-add_executable(waiting_handlers EXCLUDE_FROM_ALL waiting_handlers.cpp)
+# The consumers of bench/concurrency. bench/compare runs the first, too.
+add_executable(waiting_handlers waiting_handlers.cpp)
 add_executable(loop_cases EXCLUDE_FROM_ALL loop_cases.cpp)
 foreach(program waiting_handlers loop_cases)
   set_target_properties(${program} PROPERTIES CXX_EXTENSIONS OFF)

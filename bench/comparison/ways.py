@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from .programs import PATIENCE, peers_folder
-from .results import JAVA, LIBRARY, OURS, PEERS, Figures, Summary, Target, in_turns, summary
+from .results import BASELINE, JAVA, LIBRARY, OURS, PEERS, Figures, Summary, Target, in_turns, summary
 from .roles import PARTITIONS, TOPIC, Stage, our_library, stage
 from .service import C_CLIENTS, COMMON_PRODUCER, WARM_UP, at_once, count, counts, duration
 
@@ -20,6 +20,9 @@ SIZE = 100
 LOOP_RATE, RARE_COMMITS_MS = 2000, 5000
 SHARE_RATE, SHARE_BROKERS = 10, (3, 8)
 COROUTINES = 1000
+# What each client of many-partitions may queue. Ours counts bytes: those of the value, the key and the record's framing.
+QUEUED_RECORDS, QUEUED_RECORD_BYTES = 300_000, SIZE + 8 + 10
+HANDLER_SECONDS = 0.02  # as in waiting_handlers.cpp
 MANY_PARTITIONS, COMMITTED_PARTITIONS = 3000, 300
 # franz-go waits for the response to each commit before it sends the next, so larger runs would take minutes.
 FRANZ_COMMITS_MAX = 50_000
@@ -35,21 +38,24 @@ class Settings(NamedTuple):
     sends: int
     spread_records: int
     share_seconds: float
+    handlers: int
+    baseline: Path | None
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     group = parser.add_argument_group("jobs for other ways of use")
     group.add_argument("--commits", type=counts, default="50000,500000", help="records of commit-each (default: %(default)s)")
     group.add_argument("--blocking-commits", type=count, default=20_000, help="records of commit-blocking (default: %(default)s)")
-    group.add_argument("--sends", type=count, default=500_000, help="records of await-each (default: %(default)s)")
+    group.add_argument("--sends", type=count, default=500_000, help="records of await-each and await-on-strand (default: %(default)s)")
     group.add_argument("--spread-records", type=count, default=300_000, help="records of many-partitions (default: %(default)s)")
     group.add_argument("--share-seconds", type=duration, default=10, help="how long share-wait measures (default: %(default)s)")
+    group.add_argument("--handlers", type=count, default=10_000, help="the concurrency of many-handlers (default: %(default)s)")
 
 
 def settings_of(arguments: argparse.Namespace) -> Settings:
     return Settings(arguments.bin, [client for client in arguments.clients if client != JAVA], arguments.service_runs,
                     arguments.seconds, arguments.commits, arguments.blocking_commits, arguments.sends, arguments.spread_records,
-                    arguments.share_seconds)
+                    arguments.share_seconds, arguments.handlers, arguments.baseline)
 
 
 def flat_out(here: Stage, job: str, records: int, *options: str) -> dict[str, Any]:
@@ -135,7 +141,8 @@ def wait_for_jobs(here: Stage, settings: Settings, group: str = TOPIC) -> Figure
     read = here.start("consumer", "--share", group=group, warm_up=2 * WARM_UP, seconds=settings.share_seconds).figures()
     if read["records"] == 0:
         sys.exit(f"compare: {here.client}: no job arrived while measuring")
-    return {"wait_p50_ms": read["latency_us"]["p50"] / 1000, "wait_p99_ms": read["latency_us"]["p99"] / 1000,
+    return {"first_wait_ms": read["first_wait_ms"],
+            "wait_p50_ms": read["latency_us"]["p50"] / 1000, "wait_p99_ms": read["latency_us"]["p99"] / 1000,
             "requests_per_second": read["requests_per_second"], "cpu_us_per_record": read["cpu_us_per_record"]}
 
 
@@ -154,42 +161,76 @@ def share_wait(settings: Settings) -> Iterator[Summary]:
                           [Target("wait_p50_ms", job, "<=", 1.25, PEERS)])
 
 
-def burst(here: Stage, records: int) -> dict[str, Any]:
+def burst(here: Stage, records: int, *options: str) -> dict[str, Any]:
     """Sends with a call for each record. Idempotence is the client's default."""
     flags = ["--plain"] if here.client in C_CLIENTS else []
-    sent = here.start("producer", *flags, size=SIZE, warm_up=0, burst=records, seconds=0).figures()
+    sent = here.start("producer", *flags, *options, size=SIZE, warm_up=0, burst=records, seconds=0).figures()
     expect_written(here, records + 1)
     return sent
 
 
-def measure_awaiting(settings: Settings, client: str) -> Figures:
+def measure_awaiting(settings: Settings, options: Sequence[str], client: str) -> Figures:
     with stage(settings.folder, client, partitions=PARTITIONS) as here:
         if client != OURS:
             return {"cpu_us_per_record": burst(here, settings.sends)["cpu_us_per_record"]}
         sent = flat_out(here, "produce", settings.sends, "--warm-up", "1", "--partitions-key", "random", "--size", str(SIZE),
-                        "--coroutines", str(COROUTINES))
+                        "--coroutines", str(COROUTINES), *options)
         expect_written(here, settings.sends + 1)
     return {"cpu_us_per_record": sent["cpu_seconds_per_million_records"]}
 
 
-def await_each(settings: Settings) -> Iterator[Summary]:
-    yield summary("await-each", f"`co_await async_send` in {COROUTINES:,} coroutines; the others use callbacks",
-                  in_turns("await-each", settings.clients, settings.runs, partial(measure_awaiting, settings)),
-                  [Target("cpu_us_per_record", "await-each", "<=", 1.5, ("librdkafka",))])
+def await_sends(job: str, where: str, options: Sequence[str], ratio_max: float, settings: Settings) -> Iterator[Summary]:
+    yield summary(job, f"`co_await async_send` in {COROUTINES:,} {where}; the others use callbacks",
+                  in_turns(job, settings.clients, settings.runs, partial(measure_awaiting, settings, options)),
+                  [Target("cpu_us_per_record", job, "<=", ratio_max, ("librdkafka",))])
+
+
+def waiting_handlers_cpu(folder: Path, brokers: str, loop: str, handlers: int, seconds: int) -> float:
+    command = [str(folder / "waiting_handlers"), brokers, TOPIC, loop, str(handlers), str(seconds)]
+    done = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=False)
+    if done.returncode != 0 or not done.stdout:
+        sys.exit(f"compare: {' '.join(command)}\n{done.stderr}")
+    return float(done.stdout.split()[1])
+
+
+def many_handlers(settings: Settings) -> Iterator[Summary]:
+    """No other client has such a loop. The same coroutines without Kafka, and a baseline, take the place of a peer."""
+    if OURS not in settings.clients:
+        return
+    job = "many-handlers"
+    builds = {OURS: settings.folder}
+    if settings.baseline and (settings.baseline / "waiting_handlers").exists():
+        builds[BASELINE] = settings.baseline
+    seconds = min(max(round(settings.seconds), 1), 3)
+    with stage(settings.folder, OURS) as here:
+        # The records must last for the program's warm-up and its measurement.
+        burst(here, round(settings.handlers / HANDLER_SECONDS * (seconds + 1)))
+
+        def measure(client: str) -> Figures:
+            cpu = partial(waiting_handlers_cpu, builds[client], here.brokers, handlers=settings.handlers, seconds=seconds)
+            return {"cpu_us_per_record": cpu("async_run"), "without_kafka_cpu_us": cpu("timers_on_strand")}
+
+        results = in_turns(job, list(builds), settings.runs, measure)
+    yield summary(job, f"`async_run` with {settings.handlers:,} handlers that wait 20 ms", results,
+                  [Target("cpu_us_per_record", job, "<=", 1.05, (BASELINE,))])
 
 
 def measure_partitions(settings: Settings, client: str) -> Figures:
+    limit = ["-X", f"buffer.memory={QUEUED_RECORDS * QUEUED_RECORD_BYTES}"] if client == OURS else ["--queue", str(QUEUED_RECORDS)]
     with stage(settings.folder, client, partitions=MANY_PARTITIONS) as here:
-        sent = burst(here, settings.spread_records)
+        sent = burst(here, settings.spread_records, *limit)
     return {"peak_mib": sent["peak_rss_kib"] / 1024, "cpu_us_per_record": sent["cpu_us_per_record"]}
 
 
 def many_partitions(settings: Settings) -> Iterator[Summary]:
-    yield summary("many-partitions", f"sending {settings.spread_records:,} records flat out to {MANY_PARTITIONS:,} partitions",
+    about = f"sending {settings.spread_records:,} records flat out to {MANY_PARTITIONS:,} partitions, with queues for {QUEUED_RECORDS:,}"
+    yield summary("many-partitions", about,
                   in_turns("many-partitions", settings.clients, settings.runs, partial(measure_partitions, settings)),
                   [Target("peak_mib", "many-partitions", "<=", 1.5, PEERS, client) for client in (OURS, LIBRARY)])
 
 
 JOBS: dict[str, Callable[[Settings], Iterator[Summary]]] = {
-    "commit-each": commit_each, "rare-commits": rare_commits, "share-wait": share_wait, "await-each": await_each,
-    "many-partitions": many_partitions, "commit-blocking": commit_blocking}
+    "commit-each": commit_each, "rare-commits": rare_commits, "share-wait": share_wait,
+    "await-each": partial(await_sends, "await-each", "coroutines", [], 1.3),
+    "await-on-strand": partial(await_sends, "await-on-strand", "cancellable coroutines on a strand", ["--strand"], 2.0),
+    "many-handlers": many_handlers, "many-partitions": many_partitions, "commit-blocking": commit_blocking}

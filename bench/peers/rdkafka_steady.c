@@ -6,6 +6,7 @@
  *                  is cheaper but sees acknowledgements late.
  *   --flush-each   the producer sends one record after the other and flushes after each, whatever --rate says.
  *   --plain        the producer is not idempotent, which is librdkafka's default.
+ *   --queue N      the producer queues at most this many records.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -25,7 +26,7 @@
 enum { produce_key = 0, fetch_key = 1, commit_key = 8, timeout_ms = 60000 };
 
 static struct {
-  const char *role, *brokers, *topic, *group, *assignor, *linger_ms, *fetch_wait_ms;
+  const char *role, *brokers, *topic, *group, *assignor, *linger_ms, *fetch_wait_ms, *queue;
   double rate, seconds, warm_up;
   long size, tick_us, burst;
   uint64_t seed;
@@ -229,6 +230,7 @@ static long send_for(double seconds, int timed) {
 
 static void produce(rd_kafka_conf_t* conf) {
   if (!options.plain) set(conf, "enable.idempotence", "true");
+  if (options.queue) set(conf, "queue.buffering.max.messages", options.queue);
   set(conf, "linger.ms", options.linger_ms);
   set(conf, "partitioner", "murmur2_random");
   rd_kafka_conf_set_dr_msg_cb(conf, on_delivery);
@@ -349,6 +351,7 @@ static void parse(int argc, char** argv, rd_kafka_conf_t* conf) {
     else if (strcmp(name, "--warm-up") == 0) options.warm_up = atof(text);
     else if (strcmp(name, "--size") == 0) options.size = atol(text);
     else if (strcmp(name, "--tick-us") == 0) options.tick_us = atol(text);
+    else if (strcmp(name, "--queue") == 0) options.queue = text;
     else if (strcmp(name, "--burst") == 0) options.burst = atol(text);
     else if (strcmp(name, "--seed") == 0) options.seed = strtoull(text, NULL, 10);
     else if (strcmp(name, "-X") == 0 && strchr(text, '=')) {

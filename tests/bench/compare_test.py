@@ -317,12 +317,14 @@ class Runs(unittest.TestCase):
 
     def test_a_short_run_of_the_other_ways_of_use_gives_a_table(self):
         done = compare("--clients", OURS, "--jobs", "ways", "--runs", "1", "--commits", "500", "--sends", "2000", "--seconds", "1",
-                       "--share-seconds", "2", "--blocking-commits", "500", "--spread-records", "4000", "--json")
+                       "--share-seconds", "2", "--blocking-commits", "500", "--spread-records", "4000", "--handlers", "100", "--json")
         self.assertEqual(done.returncode, 0, done.stderr)
         run = json.loads(done.stdout)
         ours = {each["job"]: each["clients"][OURS] for each in run["results"]}
-        self.assertEqual(list(ours), ["commit-each-500", "rare-commits", "share-wait-3", "share-wait-8", "await-each", "many-partitions",
-                                      "commit-blocking"])
+        self.assertEqual(list(ours), ["commit-each-500", "rare-commits", "share-wait-3", "share-wait-8", "await-each", "await-on-strand",
+                                      "many-handlers", "many-partitions", "commit-blocking"])
+        self.assertGreater(ours["share-wait-8"]["first_wait_ms"]["median"], 0)
+        self.assertGreater(ours["many-handlers"]["without_kafka_cpu_us"]["median"], 0)
         self.assertGreaterEqual(ours["commit-blocking"]["commit_requests"]["median"], 500)
         self.assertGreater(ours["commit-each-500"]["commit_requests"]["median"], 0)
         self.assertGreater(ours["share-wait-8"]["requests_per_second"]["median"], 0)

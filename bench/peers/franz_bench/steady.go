@@ -39,6 +39,7 @@ type steadyRun struct {
 	role, brokers, topic, group, assignor string
 	rate, seconds, warmUp                 float64
 	size, burst, lingerMs, fetchWaitMs    int
+	queue                                 int
 	tickUs                                int64
 	seed                                  uint64
 	share                                 bool
@@ -53,6 +54,7 @@ type steadyRun struct {
 
 	records, latencyCount int
 	latencyMax, first     time.Duration
+	firstWait             time.Duration
 	start, end            steadySample
 	rssBefore, rss, peak  int
 }
@@ -73,12 +75,17 @@ func (s *steadyRun) OnBrokerWrite(_ kgo.BrokerMetadata, key int16, _ int, _, _ t
 	}
 }
 
+// sinceDue needs a value of at least 8 bytes.
+func sinceDue(value []byte, now int64) time.Duration {
+	return time.Duration(max(now-int64(binary.NativeEndian.Uint64(value)), 0))
+}
+
 // addLatency needs no lock: franz-go calls promises one after the other.
 func (s *steadyRun) addLatency(value []byte, now int64) {
 	if len(value) < 8 {
 		return
 	}
-	taken := time.Duration(max(now-int64(binary.NativeEndian.Uint64(value)), 0))
+	taken := sinceDue(value, now)
 	latencyCounts[min(taken/latencyStep, latencySteps-1)]++
 	s.latencyCount++
 	s.latencyMax = max(s.latencyMax, taken)
@@ -121,7 +128,7 @@ func (s *steadyRun) print() {
 	if s.records > 0 {
 		perRecord = cpuMs * 1e3 / float64(s.records)
 	}
-	line, _ := json.Marshal(map[string]any{
+	figures := map[string]any{
 		"benchmark": "steady", "role": s.role, "records": s.records, "seconds": elapsed,
 		"first_record_ms": s.first.Seconds() * 1e3, "cpu_ms": cpuMs, "cpu_us_per_record": perRecord,
 		"requests_per_second": float64(s.end.requests-s.start.requests) / elapsed,
@@ -131,7 +138,11 @@ func (s *steadyRun) print() {
 		"latency_us": map[string]int64{"p50": s.latencyUs(0.5), "p90": s.latencyUs(0.9), "p99": s.latencyUs(0.99),
 			"max": s.latencyMax.Microseconds()},
 		"version": version(),
-	})
+	}
+	if s.share {
+		figures["first_wait_ms"] = s.firstWait.Seconds() * 1e3
+	}
+	line, _ := json.Marshal(figures)
 	fmt.Println(string(line))
 }
 
@@ -219,7 +230,11 @@ func (s *steadyRun) produce() {
 		s.untimed(record, err)
 	}
 	created := time.Now()
-	s.connect(kgo.ProducerLinger(time.Duration(s.lingerMs)*time.Millisecond), kgo.ProducerBatchCompression(kgo.NoCompression()))
+	settings := []kgo.Opt{kgo.ProducerLinger(time.Duration(s.lingerMs) * time.Millisecond), kgo.ProducerBatchCompression(kgo.NoCompression())}
+	if s.queue > 0 {
+		settings = append(settings, kgo.MaxBufferedRecords(s.queue))
+	}
+	s.connect(settings...)
 	s.sendAtOnce(1)
 	s.first = time.Since(created)
 	fmt.Println("first_record")
@@ -250,6 +265,9 @@ func (s *steadyRun) readFor(limit time.Duration, timed, once bool) (records int)
 			}
 		})
 		fetches.EachRecord(func(record *kgo.Record) {
+			if once && records == 0 && len(record.Value) >= 8 {
+				s.firstWait = sinceDue(record.Value, now)
+			}
 			records++
 			if timed {
 				s.addLatency(record.Value, now)
@@ -311,6 +329,7 @@ func steady(arguments []string) {
 	flags.Float64Var(&s.warmUp, "warm-up", 2, "seconds between the first record and the measurement")
 	flags.IntVar(&s.size, "size", 300, "bytes of each value")
 	flags.IntVar(&s.burst, "burst", 0, "records to send as fast as possible when the measurement starts")
+	flags.IntVar(&s.queue, "queue", 0, "the most records that the producer queues; 0: the default")
 	flags.IntVar(&s.lingerMs, "linger-ms", 5, "how long a batch waits")
 	flags.IntVar(&s.fetchWaitMs, "fetch-wait-ms", 500, "how long a fetch waits")
 	flags.Int64Var(&s.tickUs, "tick-us", 1000, "records are due at multiples of this time; 0: at any time")

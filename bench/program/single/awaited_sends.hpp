@@ -9,9 +9,16 @@
 
 namespace kafka::bench {
 
+struct awaiting_options {
+  std::size_t coroutines = 0;
+  bool has_keys = false;
+  /// All coroutines run on one strand and can be cancelled, as the handlers of async_run do.
+  bool on_strand = false;
+};
+
 /// Sends with the asynchronous producer on the calling thread. Each coroutine awaits the result of a record before it
 /// sends the next. The report has no latencies.
-[[nodiscard]] report produce_in_coroutines(const producer_options& options, std::size_t coroutines, bool has_keys,
+[[nodiscard]] report produce_in_coroutines(const producer_options& options, const awaiting_options& how,
                                            const std::stop_token& stop);
 
 }  // namespace kafka::bench

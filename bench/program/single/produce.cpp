@@ -37,6 +37,7 @@ struct produce_options : producer_options {
   std::size_t producers = 1;
   std::size_t span = 64;
   std::size_t coroutines = 0;
+  bool on_strand = false;
   std::string partitions_key = "none";
   bool thread_times = false;
 };
@@ -280,6 +281,8 @@ int produce(int argc, char** argv) {
                  "Send from this many coroutines on one thread, each of which awaits async_send for every record")
       ->transform(as_count(1, 1e6))
       ->excludes("--threads", "--span", "--thread-times", "--producers", "--first-ack");
+  app.add_flag("--strand", options.on_strand, "The coroutines share a strand and can be cancelled, as in async_run")
+      ->needs("--coroutines");
   if (const auto code = parse(app, argc, argv)) return *code;
   if (app.count("--producers") != 0) {
     options.partitions_key = "random";
@@ -288,8 +291,10 @@ int produce(int argc, char** argv) {
   options.cluster.select(app, true, false);
   if (options.coroutines != 0) {
     return run_until_signal([&](const stop_signals& signals) {
-      const bool has_keys = options.partitions_key == "random";
-      return finish(produce_in_coroutines(options, options.coroutines, has_keys, signals.token()), options.json);
+      const awaiting_options how{.coroutines = options.coroutines,
+                                 .has_keys = options.partitions_key == "random",
+                                 .on_strand = options.on_strand};
+      return finish(produce_in_coroutines(options, how, signals.token()), options.json);
     });
   }
 

@@ -261,24 +261,37 @@ steady_report share_steadily(consumer_config config, const steady_load& load, co
   const auto sample = [&fetches] { return steady_sample{process_usage::now(), voluntary_switches(), fetches}; };
   share_consumer member(std::move(config));
   member.subscribe({load.topic});
-  if (const acquired_records first = member.poll(ms_of(ns_of(load.timeout_seconds)), context.stop); !first.empty()) {
-    first.accept_all();
-  } else if (!context.stop.stop_requested()) {
-    throw std::runtime_error("no record of " + load.topic + " arrived within --timeout");
+
+  {
+    timed_stop end(context.stop, ms_of(ns_of(load.timeout_seconds)));
+    const auto take_first = [&](const acquired_record& job) {
+      const std::int64_t wait = wall_ns() - steady_stamp_of(job.value().view());
+      if (!measured.first_wait_ms) measured.first_wait_ms = static_cast<double>(wait) / 1e6;
+      end.request();
+    };
+    member.run(take_first, end.token());
   }
+  if (!measured.first_wait_ms && !context.stop.stop_requested())
+    throw std::runtime_error("no record of " + load.topic + " arrived within --timeout");
   measured.first_record_ms = static_cast<double>(wall_ns() - created) / 1e6;
   context.notify("first_record");
-  const auto run_for = [&](double seconds) {
-    const auto handle = [&](const acquired_record& job) {
+
+  // The first job of each loop may wait longer than the others, so one loop does both the warm-up and the measurement.
+  const std::int64_t warm_up = ns_of(load.warm_up_seconds);
+  tally.count_between(wall_ns() + warm_up, std::numeric_limits<std::int64_t>::max());
+  {
+    const auto start_measuring = [&] {
+      measured.memory_at_start = resident_memory::now();
+      measured.start = sample();
+    };
+    const auto note = [&tally](const acquired_record& job) {
       tally.note(job.partition(), job.offset(), job.value().view(), wall_ns());
     };
-    member.run(handle, timed_stop(context.stop, ms_of(ns_of(seconds))).token());
-  };
-  run_for(load.warm_up_seconds);
-  tally.count_between(created, std::numeric_limits<std::int64_t>::max());
-  measured.memory_at_start = resident_memory::now();
-  measured.start = sample();
-  run_for(load.seconds);
+    timed_stop warmed_up(context.stop, ms_of(warm_up));
+    const std::stop_callback on_warmed_up(warmed_up.token(), start_measuring);
+    member.run(note, timed_stop(context.stop, ms_of(warm_up + ns_of(load.seconds))).token());
+    warmed_up.request();
+  }
   measured.end = sample();
   measured.memory_at_end = resident_memory::now();
   measured.records = measured.records_while_measuring = tally.counted();

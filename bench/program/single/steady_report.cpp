@@ -66,6 +66,7 @@ std::string json_line(const steady_report& measured) {
                                          {"p99", derived.latency_us(0.99)},
                                          {"max", derived.latency_us(1)}}},
   };
+  if (measured.first_wait_ms) line["first_wait_ms"] = *measured.first_wait_ms;
   if (!measured.error.empty()) line["error"] = measured.error;
   if (measured.interrupted) line["interrupted"] = true;
   return boost::json::serialize(line);
@@ -88,6 +89,7 @@ std::string table(const steady_report& measured) {
   if (measured.missing != 0) row("records missing", "%llu", static_cast<unsigned long long>(measured.missing));
   if (measured.skipped != 0) row("earlier records skipped", "%llu", static_cast<unsigned long long>(measured.skipped));
   row("first record, ms", "%.1f", measured.first_record_ms);
+  if (measured.first_wait_ms) row("first job's wait, ms", "%.1f", *measured.first_wait_ms);
   row("CPU, ms", "%.1f", derived.cpu_ms);
   if (measured.records_while_measuring != 0) row("CPU per record, us", "%.2f", derived.cpu_us_per_record);
   row(produces ? "Produce requests/s" : "Fetch requests/s", "%.1f", derived.requests_per_second);

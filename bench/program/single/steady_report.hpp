@@ -47,6 +47,8 @@ struct steady_report {
   double oldest_skipped_ms = 0;
   /// From just before the client was created until its first record was acknowledged or read.
   double first_record_ms = 0;
+  /// For a member of a share group: from the time at which its first job was due until it was read.
+  std::optional<double> first_wait_ms = {};
   steady_sample start = {};
   steady_sample end = {};
   resident_memory memory_at_start = {};

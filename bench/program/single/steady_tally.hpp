@@ -19,6 +19,13 @@ namespace kafka::bench {
   return due - due % 2 + (is_measured ? 1 : 0);
 }
 
+/// The stamp that a value begins with; 0 if the value is too short.
+[[nodiscard]] inline std::int64_t steady_stamp_of(std::string_view value) noexcept {
+  std::int64_t due = 0;
+  if (value.size() >= sizeof due) std::memcpy(&due, value.data(), sizeof due);
+  return due;
+}
+
 /// Decides which records count for the consumer of `steady`, and adds their latencies. Times are those of the stamps.
 class steady_tally {
  public:
@@ -34,8 +41,7 @@ class steady_tally {
   }
 
   void note(std::int32_t partition, std::int64_t offset, std::string_view value, std::int64_t now) {
-    std::int64_t due = 0;
-    if (value.size() >= sizeof due) std::memcpy(&due, value.data(), sizeof due);
+    const std::int64_t due = steady_stamp_of(value);
     // Other programs' values begin with anything.
     const bool is_stamp = due > 0 && due < now + clock_skew_max;
     if (!is_stamp || due < created_) {
