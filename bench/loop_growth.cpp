@@ -236,6 +236,16 @@ double many_partitions(scene& on, std::size_t partitions) {
   return meter.microseconds_per(partitions);
 }
 
+double concurrent_partitions(scene& on, std::size_t partitions) {
+  const std::size_t records = 30 * partitions;
+  on.fill(partitions, records);
+  on.concurrency = 1000;
+  const auto copy = [&](const kafka::record_view& record, kafka::transactional_output* output) {
+    if (output) output->send({.topic = on.output, .value = record.key()});
+  };
+  return time_until_handled(on, records, records, copy);
+}
+
 /// Converts an Avro array of this many numbers, with a registry in this process.
 double json_of_array(std::size_t items, bool is_awaited) {
   constexpr std::size_t block_size = 50;
@@ -303,8 +313,13 @@ std::vector<growth_case> cases_for(const std::string& brokers) {
       {"partitions", "partitions that it holds back: a call", 1000, sequential, in_scene(held_partitions)},
       {"halving", "records of a batch, of which one is bad: a record", 500, batches, in_scene(halved_batches)},
       {"output", "outputs of one call: an output", 1000, processors, in_scene(output_of_call)},
-      {"held", "outputs behind a failing record: an output", 10'000, {"async processor"}, in_scene(output_behind_record)},
+      {"held",
+       "outputs behind a failing record: an output",
+       10'000,
+       {"async processor"},
+       in_scene(output_behind_record)},
       {"table", "partitions of 100 records: a partition", 1000, readers, in_scene(many_partitions)},
+      {"concurrent", "partitions of 30 records: a record", 1000, parallel, in_scene(concurrent_partitions)},
       {"json", "items of an Avro array: 1,000 items", 1000, {"to_json", "async_to_json"}, to_json},
   };
 }

@@ -7,6 +7,8 @@
 #include <algorithm>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <deque>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -107,6 +109,8 @@ class processor_run final : public processor_handlers {
     }
     // A suspect counts when a broker has accepted its output.
     if (!call->is_letter && !machine_.is_suspect(call->as_record_of(held.where))) control_.on_processed();
+    if (!held.has_turn) turns_.push_back(queue);
+    held.has_turn = true;
     held_bytes_ -= held.bytes();
     held.add(std::move(call));
     held_bytes_ += held.bytes();
@@ -178,9 +182,12 @@ class processor_run final : public processor_handlers {
   [[nodiscard]] bool has_uncommitted(const std::vector<topic_partition>& partitions) override {
     session_->take_first_positions();
     bool waits = machine_.is_committing_any(partitions);
-    for (queue_id queue = 0; queue < held_.size() && !waits; ++queue) {
-      if (!machine_.is_ready() || !has_releasable(queue)) continue;
-      waits = std::ranges::count(partitions, held_[queue].where) > 0;
+    if (!waits && machine_.is_ready()) {
+      const std::set<topic_partition> revoked(partitions.begin(), partitions.end());
+      const auto is_awaited = [&](queue_id queue) {
+        return has_releasable(queue) && revoked.contains(held_[queue].where);
+      };
+      waits = std::ranges::any_of(turns_, is_awaited);
     }
     if (!waits) return false;
     is_commit_awaited_ = true;
@@ -269,9 +276,20 @@ class processor_run final : public processor_handlers {
     if (adding_ != none && !continue_record()) return;
     if (stage_ == stage::out_of_time) return;
     // The partitions take turns, so that each gets into some transaction.
-    const std::size_t first = next_turn_;
-    for (std::size_t turn = first; turn < first + held_.size(); ++turn) {
-      if (!release_partition(static_cast<queue_id>(turn % held_.size()))) return;
+    for (std::size_t left = turns_.size(); left > 0; --left) {
+      const queue_id queue = turns_.front();
+      if (held_[queue].empty()) {
+        held_[queue].has_turn = false;
+        turns_.pop_front();
+        continue;
+      }
+      const std::size_t begun_before = records_begun_;
+      const bool takes_more = release_partition(queue);
+      // A partition that has got nothing into a full transaction keeps its turn.
+      if (!takes_more && records_begun_ == begun_before) return;
+      turns_.push_back(queue);
+      turns_.pop_front();
+      if (!takes_more) return;
     }
   }
 
@@ -284,7 +302,7 @@ class processor_run final : public processor_handlers {
     while (has_releasable(queue)) {
       if (!session_->begin_record(held.first().as_record_of(held.where))) return false;
       adding_ = queue;
-      next_turn_ = queue + 1;
+      ++records_begun_;
       if (!continue_record()) return false;
     }
     return true;
@@ -334,8 +352,10 @@ class processor_run final : public processor_handlers {
   std::size_t partition_count_ = 1;
   /// The queue whose first call is being added to the transaction, or `none`.
   queue_id adding_ = none;
-  /// The queue that is released first.
-  std::size_t next_turn_ = 0;
+  /// The queues that may hold output, in the order in which they are released.
+  std::deque<queue_id> turns_;
+  /// How many records have been added to transactions, at least in part.
+  std::size_t records_begun_ = 0;
 
   /// A revocation waits for the transaction.
   bool is_commit_awaited_ = false;

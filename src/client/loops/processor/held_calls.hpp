@@ -87,6 +87,8 @@ class held_calls {
   }
 
   topic_partition where;
+  /// Whether the loop lists the partition among those that it releases in turn.
+  bool has_turn = false;
 
  private:
   struct entry {
