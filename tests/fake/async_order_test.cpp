@@ -143,6 +143,21 @@ TEST_CASE_METHOD(due_handlers_scene, "handlers that are due together need no tas
   CHECK(watched.tasks < 100);
 }
 
+TEST_CASE_METHOD(due_handlers_scene, "the handler of a flush follows the work that delivery callbacks have posted") {
+  async::producer sender(context, config);
+  // try_send accepts records only for a topic that the producer has found.
+  sender.async_send(keyed("a"), noting('a'));
+  sender.async_flush(noting('f'));
+  while (order != "af") context.run_one();
+
+  sender.async_send(keyed("b"), noting('b'));
+  const auto post_work = [this](const delivery_result&) { asio::post(context, [this] { order += '-'; }); };
+  REQUIRE(sender.try_send(keyed("c"), post_work));
+  sender.async_flush(noting('f'));
+  while (order.size() < 5) context.run_one();
+  CHECK(order == "afb-f");
+}
+
 TEST_CASE_METHOD(due_handlers_scene, "the handlers after one that throws are called when the context runs again") {
   const bool is_on_strand = GENERATE(false, true);
   async::producer sender(context, config);

@@ -214,11 +214,17 @@ void completion_queue::make_due(open_operation& operation) {
   } else {
     due_.push_back(operation.entry_);
   }
-  if (!needs_task()) return;
+  const bool needs_own_task = operation.needs_own_task_;
+  if (!needs_own_task && !needs_task()) return;
 
   const std::shared_ptr<open_operation> kept = operation.owner_;
   try {
-    unlock_and_post(lock);
+    if (needs_own_task) {
+      lock.unlock();
+      posting_executor_.execute([self = shared_from_this(), kept] { self->run_own_task(*kept); });
+    } else {
+      unlock_and_post(lock);
+    }
   } catch (...) {
     // The exception may leave the initiating call, whose caller then expects no call of the handler.
     if (withdraw(*kept)) throw;
@@ -295,9 +301,19 @@ class completion_queue::hand_over {
   hand_over* const outer_;
 };
 
-void completion_queue::run() {
+void completion_queue::run_shared_task() {
   lock_type lock(mutex_);
   is_posted_ = false;
+  run(lock);
+}
+
+void completion_queue::run_own_task(open_operation& operation) {
+  lock_type lock(mutex_);
+  operation.needs_own_task_ = false;
+  run(lock);
+}
+
+void completion_queue::run(lock_type& lock) {
   // Handlers that become due meanwhile are left to the next task, so that the executor's other work gets its turn.
   for (std::size_t left = due_.size(); left > 0 && can_pass_on(); --left) {
     std::shared_ptr<open_operation> next = take(due_, *due_.first_operation());
@@ -331,7 +347,7 @@ void completion_queue::unlock_and_post(lock_type& lock) {
   is_posted_ = true;
   lock.unlock();
   try {
-    posting_executor_.execute([self = shared_from_this()] { self->run(); });
+    posting_executor_.execute([self = shared_from_this()] { self->run_shared_task(); });
   } catch (...) {
     const std::lock_guard again(mutex_);
     is_posted_ = false;

@@ -27,6 +27,9 @@ class open_operation {
   open_operation& operator=(const open_operation&) = delete;
 
   [[nodiscard]] bool over() const noexcept { return over_.load(std::memory_order_acquire); }
+  /// Lets a task that was posted for an earlier operation pass this one on. That is cheaper, but the handler may then
+  /// overtake what the application has posted in between. Call it before anything can end the operation.
+  void allow_shared_task() noexcept { needs_own_task_ = false; }
 
  protected:
   open_operation() = default;
@@ -60,12 +63,17 @@ class open_operation {
   /// The handler's executor, which tracks work. Null if the handler runs on the client's executor.
   boost::asio::any_completion_executor own_executor_;
   std::atomic<bool> over_{false};
+  /// While it is set, the operation is not passed on, nor are later ones. The task that make_due() posts resets it.
+  bool needs_own_task_ = true;
 };
 
 /// Passes the completion handlers of one client to their executors, in the order in which the operations completed.
 /// One task on the client's executor does that for all handlers that are due. Unlike a strand, the queue never waits
 /// for a handler to return: while more are due, a spare task is posted, which continues on another thread, in a nested
 /// run of the context, or after the handler's exception.
+///
+/// Only sends are frequent enough to share a task. Any other operation waits for a task of its own, so that its handler
+/// follows what was posted before it completed, as a flush follows the work that delivery callbacks have posted.
 ///
 /// Pending operations, reservations and tasks own the queue. It keeps the client's context running while it has an
 /// operation. Thread-safe.
@@ -121,8 +129,12 @@ class completion_queue : public std::enable_shared_from_this<completion_queue> {
   [[nodiscard]] bool withdraw(open_operation& operation);
   [[nodiscard]] std::shared_ptr<open_operation> remove_pending(open_operation& operation);
 
-  /// The task.
-  void run();
+  /// The task that unlock_and_post() posts.
+  void run_shared_task();
+  /// The task of an operation that shares none.
+  void run_own_task(open_operation& operation);
+  /// Passes on the handlers that are due. Releases the lock.
+  void run(lock_type& lock);
   /// Calls the handler, or passes it to its own executor. Releases the lock first.
   void pass_on(std::shared_ptr<open_operation> operation, lock_type& lock);
 
@@ -133,7 +145,10 @@ class completion_queue : public std::enable_shared_from_this<completion_queue> {
   void unlock_and_try_post(lock_type& lock);
 
   // These three need the lock.
-  [[nodiscard]] bool can_pass_on() const noexcept { return !is_handing_over_ && due_.first_operation(); }
+  [[nodiscard]] bool can_pass_on() const noexcept {
+    const open_operation* const first = due_.first_operation();
+    return first && !first->needs_own_task_ && !is_handing_over_;
+  }
   [[nodiscard]] bool needs_task() const noexcept { return !is_posted_ && can_pass_on(); }
   /// Removes the operation from the list, and returns the list's reference to it.
   [[nodiscard]] std::shared_ptr<open_operation> take(operation_list& from, open_operation& operation);
@@ -153,7 +168,7 @@ class completion_queue : public std::enable_shared_from_this<completion_queue> {
   /// The operations in both lists. `work_` is set while there are any.
   std::size_t operation_count_ = 0;
   std::optional<boost::asio::executor_work_guard<boost::asio::any_completion_executor>> work_;
-  /// A task is posted and has not started.
+  /// A shared task is posted and has not started.
   bool is_posted_ = false;
   /// A handler is on its way to its own executor, and the next must not overtake it.
   bool is_handing_over_ = false;

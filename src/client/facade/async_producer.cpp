@@ -109,6 +109,7 @@ producer_metrics producer::metrics() const {
 void producer::start_send(const engine_ptr& engine, result_handler<delivery> handler, const record_argument& record,
                           error* failure) {
   const auto operation = client::async_operation<delivery>::open(*engine, std::move(handler), failure);
+  operation->allow_shared_task();
   const auto enqueue = [&](auto to) {
     return engine->enqueue(
         record.get(),

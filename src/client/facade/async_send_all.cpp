@@ -181,6 +181,7 @@ records_argument::records_argument(const records_argument& other) : owned_(other
 void producer::start_send_all(const engine_ptr& engine, result_handler<std::vector<delivery_result>> handler,
                               const records_argument& records, error* failure) {
   const auto operation = send_all_operation::open(*engine, std::move(handler), failure);
+  operation->allow_shared_task();
   if (records.get().empty()) return void(operation->complete({}, {}));
   outcome_collector::start(engine, operation, records.get());
 }
