@@ -115,6 +115,26 @@ struct watched_executor {
   friend bool operator==(const watched_executor&, const watched_executor&) noexcept = default;
 };
 
+/// Calls functions at once. A copy that tracks work owns `*work`.
+struct tracking_executor {
+  using work_property = asio::execution::outstanding_work_t;
+
+  const std::shared_ptr<int>* work;
+  std::shared_ptr<int> tracked = {};
+
+  template <class Function>
+  void execute(Function function) const {
+    function();
+  }
+  [[nodiscard]] work_property query(work_property /*what*/) const noexcept {
+    if (tracked) return work_property::tracked;
+    return work_property::untracked;
+  }
+  [[nodiscard]] tracking_executor require(work_property::tracked_t /*what*/) const { return {work, *work}; }
+  [[nodiscard]] tracking_executor require(work_property::untracked_t /*what*/) const { return {work}; }
+  friend bool operator==(const tracking_executor&, const tracking_executor&) noexcept = default;
+};
+
 struct due_handlers_scene : producer_scene {
   /// A send of no records has completed when this returns.
   template <class Token>
@@ -156,6 +176,17 @@ TEST_CASE_METHOD(due_handlers_scene, "the handler of a flush follows the work th
   sender.async_flush(noting('f'));
   while (order.size() < 5) context.run_one();
   CHECK(order == "afb-f");
+}
+
+TEST_CASE_METHOD(due_handlers_scene, "the work on another context ends before its handler starts") {
+  async::producer sender(context, config);
+  const auto work = std::make_shared<int>();
+  std::optional<bool> is_tracked_in_handler;
+  const auto check_work = [&](error_code, auto) { is_tracked_in_handler = work.use_count() > 1; };
+  complete_at_once(sender, asio::bind_executor(tracking_executor{&work}, check_work));
+  CHECK(work.use_count() > 1);
+  context.poll();
+  CHECK(is_tracked_in_handler == false);
 }
 
 TEST_CASE_METHOD(due_handlers_scene, "the handlers after one that throws are called when the context runs again") {

@@ -260,6 +260,7 @@ class completion_queue::hand_over {
       const std::shared_ptr<open_operation> operation = std::move(operation_);
       hand_over* const current = innermost();
       if (current && current->operation_ == operation.get()) current->end();
+      operation->own_executor_ = nullptr;
       operation->deliver();
     }
 
@@ -334,9 +335,13 @@ void completion_queue::pass_on(std::shared_ptr<open_operation> operation, lock_t
     operation->deliver();
     return;
   }
-  const boost::asio::any_completion_executor executor = std::move(operation->own_executor_);
-  const hand_over passing(*this, *operation, lock);
-  executor.execute(hand_over::task(std::move(operation)));
+  const open_operation& passed = *operation;
+  const hand_over passing(*this, passed, lock);
+  hand_over::task task(std::move(operation));
+  // The handler's context may be destroyed as soon as the handler has returned, while this copy still exists. So it
+  // tracks no work, and the operation does that until its handler starts.
+  const auto executor = boost::asio::prefer(passed.own_executor_, execution::outstanding_work_t::untracked);
+  executor.execute(std::move(task));
 }
 
 void completion_queue::unlock_and_post(lock_type& lock) {
