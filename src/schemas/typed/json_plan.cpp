@@ -58,6 +58,14 @@ bool allows(const std::vector<schema_place>& candidates, std::string_view type) 
          });
 }
 
+/// Whether the schema's own `type`, `const` or `enum` excludes null.
+bool lists_exclude_null(const json_value& schema) {
+  if (const json_value* const types = schema.find("type"); types && !lists(types, "null")) return true;
+  if (const json_value* const only = schema.find("const"); only && only->is != json_value::kind::null) return true;
+  const json_value* const values = schema.find("enum");
+  return values && std::ranges::count(values->items, json_value::kind::null, &json_value::is) == 0;
+}
+
 /// The only candidate that has the keyword.
 schema_place describing(std::vector<schema_place> candidates, const char* keyword) {
   std::erase_if(candidates, [&](const schema_place& each) { return !each.schema->find(keyword); });
@@ -346,12 +354,17 @@ bool json_plan::allows_null(const place& at, std::size_t depth) {
 bool json_plan::own_keywords_allow_null(const place& at, std::size_t depth) {
   const json_value& schema = *at.schema;
   if (schema.is != json_value::kind::object) return schema.raw == "true";
-  if (schema.find("not") || schema.find("if")) return false;
-  if (const json_value* const types = schema.find("type"); types && !lists(types, "null")) return false;
-  if (const json_value* const only = schema.find("const"); only && only->is != json_value::kind::null) return false;
-  const json_value* const values = schema.find("enum");
-  if (values && std::ranges::count(values->items, json_value::kind::null, &json_value::is) == 0) return false;
+  if (lists_exclude_null(schema)) return false;
   const auto is_allowing = [&](const json_value& each) { return allows_null(schemas_.enter(at, each), depth); };
+  // Before 2019, keywords beside a `$ref` have no effect.
+  const auto is_rejecting = [](const json_value& each) { return !each.find("$ref") && lists_exclude_null(each); };
+  if (const json_value* const negated = schema.find("not"); negated && !is_rejecting(*negated)) return false;
+  if (const json_value* const condition = schema.find("if")) {
+    const json_value* const then = schema.find("then");
+    const json_value* const otherwise = schema.find("else");
+    if (then && !is_rejecting(*condition) && !is_allowing(*then)) return false;
+    if (otherwise && !is_allowing(*otherwise)) return false;
+  }
   const auto may_be_allowing = [&](const json_value& each) {
     return allows(alternatives(schemas_.enter(at, each)), "null");
   };

@@ -434,14 +434,17 @@ TEST_CASE("an empty optional is written as null only where its JSON Schema certa
                                              '}' + more +
                                              R"(,"definitions":{"base":{"properties":{"cents":{"type":"integer"}}}}})");
   };
-  for (const char* const note : {"{}", "true", R"({"type":["null","string"]})", R"({"enum":["a",null]})",
-                                 R"({"oneOf":[{"type":"null"},{"type":"string"}]})"}) {
+  for (const char* const note :
+       {"{}", "true", R"({"type":["null","string"]})", R"({"enum":["a",null]})",
+        R"({"oneOf":[{"type":"null"},{"type":"string"}]})", R"({"type":["string","null"],"not":{"const":""}})",
+        R"({"if":{"type":"string"},"then":{"enum":["a"]}})", R"({"if":{"minLength":2},"then":{"pattern":"^a"}})"}) {
     CHECK(write(note) == R"({"cents":0,"note":null})");
     CHECK(write(note, R"(,"required":["note"])") == R"({"cents":0,"note":null})");
   }
   for (const char* const note :
        {R"({"type":"string"})", R"({"enum":["a"]})", R"({"const":"a"})", R"({"oneOf":[{},{}]})",
-        R"({"allOf":[{"type":"string"},{"minLength":1}]})", R"({"not":{"type":"null"}})"}) {
+        R"({"allOf":[{"type":"string"},{"minLength":1}]})", R"({"not":{"type":"null"}})",
+        R"({"if":{"minLength":2},"then":{"type":"string"}})", R"({"if":{"type":"string"},"else":{"const":"a"}})"}) {
     CHECK(write(note) == R"({"cents":0})");
     CHECK_THROWS_WITH(write(note, R"(,"required":["note"])"), bad_value("field note: the schema requires it"));
   }
