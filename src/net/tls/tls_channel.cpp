@@ -19,6 +19,7 @@
 
 #include "base/buffer_pool.hpp"
 #include "base/error_parts.hpp"
+#include "base/process.hpp"
 #include "net/tls/byte_queue.hpp"
 #include "net/tls/certificates.hpp"
 #include "net/tls/openssl_objects.hpp"
@@ -41,10 +42,13 @@ constexpr std::size_t incoming_bytes_max = 256U << 10U;
 constexpr std::size_t greeting_bytes = 8;
 
 /// The pool for the buffers of all TLS connections. The whole process shares it, so that a connection without traffic
-/// holds almost no memory. It is never destroyed, because threads may outlive main().
+/// holds almost no memory. It is never destroyed, because threads may outlive main(). A forked child has its own,
+/// because a thread of the parent may have held the lock of the pool during the fork.
 buffer_pool& buffers() {
-  static auto* const all = new buffer_pool(4U << 20U);
-  return *all;
+  struct channel_buffers {
+    buffer_pool pool{4U << 20U};
+  };
+  return per_process<channel_buffers>().pool;
 }
 
 /// Clears OpenSSL's error queue, which belongs to the thread and may contain errors from the application's own calls.

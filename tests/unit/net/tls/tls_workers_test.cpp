@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <future>
 #include <memory>
@@ -419,6 +420,18 @@ TEST_CASE_METHOD(lending, "a child destroys a TLS connection, also during a job,
   with.send(1, fetch(2));
   work_until_reported(3);
   CHECK(with.story() == "ready 1; response 1; response 2; ");
+}
+
+TEST_CASE("a child's TLS does not use the parent's pool of buffers, whose lock a worker may have held") {
+  const auto context = tls_test::server_for({"127.0.0.1"});
+  // A pool lends the buffer that was returned last.
+  const auto next_buffer = [&] { return reinterpret_cast<std::uintptr_t>(net::tls_channel(context).prepare().data()); };
+  // The parent is a child itself, because other tests may have left no room in the pool.
+  CHECK(test::result_in_child([&] {
+          const std::uintptr_t of_parent = next_buffer();
+          const bool is_reused = next_buffer() == of_parent;
+          return is_reused && test::result_in_child([&] { return next_buffer() != of_parent; }) == "true";
+        }) == "true");
 }
 #endif
 
