@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/assertion.hpp"
+#include "system/fork_delay.hpp"
 
 namespace kafka::net {
 
@@ -84,6 +85,7 @@ class stream_loan::state : public std::enable_shared_from_this<state> {
   }
 
   void report() noexcept try {
+    const system::fork_delay delay;  // a child needs the executor's locks to destroy the client
     executor_.post([self = shared_from_this()] { self->on_done_(); });
   } catch (const std::bad_alloc&) {
     return;  // the connection's timer finds the result

@@ -16,6 +16,8 @@
 #include <utility>
 #include <vector>
 
+#include "io/loop.hpp"
+#include "net/stream_loan.hpp"
 #include "support/catch.hpp"
 #include "support/hold_point.hpp"
 #include "support/scratch_folder.hpp"
@@ -420,6 +422,43 @@ TEST_CASE_METHOD(lending, "a child destroys a TLS connection, also during a job,
   with.send(1, fetch(2));
   work_until_reported(3);
   CHECK(with.story() == "ready 1; response 1; response 2; ");
+}
+
+/// An executor inside whose post() a thread can be stopped.
+struct halting_executor final : io::executor {
+  void post(io::callback<> /*function*/) override {
+    is_posting = true;
+    in_post.pass();
+    is_posting = false;
+  }
+  void dispatch(io::callback<> function) override { post(std::move(function)); }
+  [[nodiscard]] bool inside() const noexcept override { return false; }
+  [[nodiscard]] std::unique_ptr<io::timer> make_timer() override { return nullptr; }
+  [[nodiscard]] std::unique_ptr<io::socket> make_socket() override { return nullptr; }
+
+  test::hold_point in_post;
+  std::atomic<bool> is_posting = false;
+};
+
+TEST_CASE("a fork waits for a worker that may hold the locks of the executor") {
+  const io::loop events;
+  net::stream unconnected(events.executor());
+  halting_executor executor;
+  net::stream_loan loan(unconnected, executor, [] {});
+  std::future<void> worker;
+  executor.in_post.arm();
+  REQUIRE(loan.offer(net::stream_loan::read_job{}, [&](std::function<void()> task) {
+    worker = std::async(std::launch::async, std::move(task));
+    return true;
+  }));
+  REQUIRE(executor.in_post.wait_until_held());
+  std::promise<void> forked;
+  const std::future<void> releasing = std::async(std::launch::async, [&, returned = forked.get_future()] {
+    static_cast<void>(returned.wait_for(50ms));
+    executor.in_post.release();
+  });
+  CHECK(test::result_in_child([&] { return !executor.is_posting; }) == "true");
+  forked.set_value();
 }
 
 TEST_CASE("a child's TLS does not use the parent's pool of buffers, whose lock a worker may have held") {
