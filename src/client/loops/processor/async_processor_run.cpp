@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
+#include "client/loops/processor/async_processor_handlers.hpp"
 #include "client/loops/processor/held_calls.hpp"
-#include "client/loops/processor/processor_handlers.hpp"
 
 namespace kafka::async {
 
