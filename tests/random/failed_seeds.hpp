@@ -15,6 +15,7 @@ struct failed_seed {
 constexpr failed_seed failed_seeds[] = {
     {"share", 1798371721844},      // a closing member releases a job on its last delivery
     {"processor", 1799538204491},  // a partition over its share of records stays throttled after its output is released
+    {"failing", 1799556198183},    // catch_up arrives while records wait above the high watermark
     {"producer", 1798410415354},   // a rejected batch without callbacks leaves a sequence gap
     {"producer", 2306},            // a record times out early after a stall
     {"processor", 891},            // partitions are lost between send_offsets and the commit

@@ -188,7 +188,11 @@ void attempt_book::allow_repeated_letters() {
 
 partition_ends attempt_book::ends() const {
   partition_ends out;
-  for (const topic_partition& one : partitions_) out[one.partition] = cluster_.end_offset(one.topic, one.partition);
+  for (const topic_partition& one : partitions_) {
+    // No consumer can see the records above the high watermark.
+    const std::vector<fake_record> visible = cluster_.committed_records(one.topic, one.partition);
+    out[one.partition] = visible.empty() ? 0 : visible.back().offset + 1;
+  }
   return out;
 }
 
