@@ -68,7 +68,7 @@ TEST_CASE_METHOD(producer_scene, "handlers on one strand keep their order when s
   async::producer sender(pool, config);
   std::vector<int> order;
   const auto note = [&](int number) {
-    return asio::bind_executor(strand, [&order, number](error_code, auto...) { order.push_back(number); });
+    return asio::bind_executor(strand, [&order, number](error_code, const auto&...) { order.push_back(number); });
   };
   for (int number = 1; number < count; ++number) sender.async_send(keyed("a"), note(number));
   sender.async_close(note(count));
@@ -143,7 +143,7 @@ struct due_handlers_scene : producer_scene {
   }
   /// A handler that adds the letter to `order`.
   [[nodiscard]] auto noting(char letter) {
-    return [this, letter](error_code, auto...) { order += letter; };
+    return [this, letter](error_code, const auto&...) { order += letter; };
   }
 
   std::string order;
@@ -182,7 +182,7 @@ TEST_CASE_METHOD(due_handlers_scene, "the work on another context ends before it
   async::producer sender(context, config);
   const auto work = std::make_shared<int>();
   std::optional<bool> is_tracked_in_handler;
-  const auto check_work = [&](error_code, auto) { is_tracked_in_handler = work.use_count() > 1; };
+  const auto check_work = [&](error_code, const auto&) { is_tracked_in_handler = work.use_count() > 1; };
   complete_at_once(sender, asio::bind_executor(tracking_executor{&work}, check_work));
   CHECK(work.use_count() > 1);
   context.poll();
@@ -195,7 +195,8 @@ TEST_CASE_METHOD(due_handlers_scene, "the handlers after one that throws are cal
   asio::any_io_executor executor = context.get_executor();
   if (is_on_strand) executor = asio::make_strand(context);
   complete_at_once(sender, noting('a'));
-  complete_at_once(sender, asio::bind_executor(executor, [](error_code, auto) { throw std::domain_error("b"); }));
+  complete_at_once(sender,
+                   asio::bind_executor(executor, [](error_code, const auto&) { throw std::domain_error("b"); }));
   complete_at_once(sender, noting('c'));
   complete_at_once(sender, asio::bind_executor(executor, noting('d')));
   CHECK_THROWS_AS(context.poll(), std::domain_error);
@@ -219,7 +220,7 @@ TEST_CASE_METHOD(due_handlers_scene, "the exceptions of coroutines that resume t
 TEST_CASE_METHOD(due_handlers_scene, "no handler follows one that stops the context until that is restarted") {
   async::producer sender(context, config);
   complete_at_once(sender, noting('a'));
-  complete_at_once(sender, [&](error_code, auto) { context.stop(); });
+  complete_at_once(sender, [&](error_code, const auto&) { context.stop(); });
   complete_at_once(sender, noting('c'));
   context.poll();
   CHECK(order == "a");
@@ -233,7 +234,7 @@ TEST_CASE_METHOD(due_handlers_scene, "a handler that runs the context lets the l
   async::producer sender(context, config);
   asio::any_io_executor executor = context.get_executor();
   if (is_on_strand) executor = asio::make_strand(context);
-  const auto run_nested = [&](error_code, auto) {
+  const auto run_nested = [&](error_code, const auto&) {
     order += '(';
     context.poll();
     order += ')';
@@ -263,7 +264,7 @@ TEST_CASE_METHOD(due_handlers_scene, "a call that has no memory to post its hand
   auto owned = std::make_shared<int>();
   const std::weak_ptr<int> weak = owned;
   watched.is_out_of_memory = true;
-  CHECK_THROWS_AS(complete_at_once(sender, [owned = std::move(owned)](error_code, auto) {}), std::bad_alloc);
+  CHECK_THROWS_AS(complete_at_once(sender, [owned = std::move(owned)](error_code, const auto&) {}), std::bad_alloc);
   watched.is_out_of_memory = false;
   CHECK(weak.expired());
   complete_at_once(sender, noting('b'));
@@ -275,7 +276,7 @@ TEST_CASE_METHOD(due_handlers_scene, "destroying the context destroys due handle
   const bool has_pending_send = GENERATE(false, true);
   std::optional<asio::io_context> own_context(std::in_place);
   auto sender = std::make_shared<async::producer>(*own_context, config);
-  const auto owning = [&] { return [this, sender](error_code, auto) { order += 'a'; }; };
+  const auto owning = [&] { return [this, sender](error_code, const auto&) { order += 'a'; }; };
   if (has_pending_send) sender->async_send(keyed("a"), owning());
   complete_at_once(*sender, owning());
   complete_at_once(*sender, asio::bind_executor(context, owning()));
