@@ -145,7 +145,7 @@ class async_operation final : public open_operation {
 /// returns its id. When the user cancels, a stop is requested, and `cancel(engine, id)` must cause `done` to be called.
 template <class... Result, class Engine, class Cancel, class Begin>
 void start_call(const std::shared_ptr<Engine>& engine, typename async_operation<Result...>::handler handler,
-                error* failure, Cancel cancel, const Begin& begin) {
+                error* failure, const Cancel& cancel, const Begin& begin) {
   const auto operation = async_operation<Result...>::open(*engine, std::move(handler), failure);
   const auto done = [operation](error why, Result... result) {
     operation->complete(std::move(why), std::move(result)...);
