@@ -73,6 +73,20 @@ TEST_CASE_METHOD(thirty_jobs, "in an outage a share loop writes ten letters, and
   CHECK_FALSE(close());
 }
 
+TEST_CASE_METHOD(thirty_jobs, "without on_error, a share loop logs each letter, but only one retry a second") {
+  has_error_handler = false;
+  std::atomic<std::size_t> lines = 0;
+  log = [&](log_level, std::string_view text) {
+    if (text.starts_with("attempt ")) ++lines;
+  };
+  REQUIRE_FALSE(run_during(poison, [] { pass(4s); }));
+  CHECK(letters().size() == 10);
+  CHECK(attempts.size() > 100);
+  const std::size_t retry_lines = lines - letters().size();
+  CHECK(retry_lines > 10);
+  CHECK(retry_lines <= 14);
+}
+
 TEST_CASE_METHOD(thirty_jobs, "each record that a share loop processes allows one more letter") {
   policy.letter_allowance = 1;
   policy.backoff_max = 1h;

@@ -50,10 +50,13 @@ struct policy_loop : job_queue {
       times.push_back(steady_clock::now());
       handler(job);
     };
-    const auto on_error = [this](const error& problem) {
-      problems.push_back(problem);
-      if (stop_at_problem) stop();
-    };
+    std::function<void(const error&)> on_error;
+    if (has_error_handler) {
+      on_error = [this](const error& problem) {
+        problems.push_back(problem);
+        if (stop_at_problem) stop();
+      };
+    }
     error failure;
     if (blocking) {
       const auto wait = [&](const acquired_record& job, const std::stop_token& token) {
@@ -121,6 +124,7 @@ struct policy_loop : job_queue {
   std::optional<std::chrono::milliseconds> stop_timeout;
   std::chrono::milliseconds work = 1h;
   int configured_limit = 0;
+  bool has_error_handler = true;
   bool stop_at_problem = false;
   bool stops_at_decision = true;
   log_handler log;

@@ -172,12 +172,8 @@ void loop_control::report(const loop_options::error_handler& on_error) {
 }
 
 void loop_control::log(const failure_report& one) {
-  std::optional<std::string> line;
-  if (one.next == consequence::retry) {
-    line = retry_log_.line_for(one.failure, after({}));
-  } else {
-    line = one.failure.what();
-  }
+  const bool is_retried = one.next == consequence::retry;
+  const std::optional<std::string> line = retry_log_.line_for(one.failure, is_retried, after({}));
   if (line) engine_.config().log(log_level::error, *line);
 }
 

@@ -26,6 +26,7 @@ kafka_add_test(unit_client
     progress/failure_rules_test.cpp
     progress/key_schedule_test.cpp
     progress/letter_allowance_test.cpp
+    progress/retry_log_test.cpp
     progress/revocation_rule_test.cpp
     progress/shutdown_rule_test.cpp
     loops/failed_record_test.cpp

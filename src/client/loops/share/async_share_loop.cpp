@@ -18,6 +18,7 @@
 #include "client/loops/share/share_handler_error.hpp"
 #include "client/loops/share/share_loop_end.hpp"
 #include "client/progress/failure_rules.hpp"
+#include "client/progress/retry_log.hpp"
 
 namespace kafka::client {
 
@@ -61,6 +62,7 @@ class async_share_loop : public std::enable_shared_from_this<async_share_loop> {
     /// A handler that has awaited another executor reads it there.
     std::atomic<bool> is_cancelled{false};
     std::exception_ptr problem;
+    bool is_retried = false;
     std::exception_ptr fatal;
   };
   /// The jobs that have ended since the last update_estimate().
@@ -175,6 +177,7 @@ class async_share_loop : public std::enable_shared_from_this<async_share_loop> {
     share_attempt attempt(rules_, *own.record, guards_);
     co_await await_attempt(attempt, handler_, stop_, own.is_cancelled);
     own.problem = attempt.problem();
+    own.is_retried = attempt.is_retried();
     own.fatal = attempt.fatal();
   }
 
@@ -189,21 +192,26 @@ class async_share_loop : public std::enable_shared_from_this<async_share_loop> {
     }
     if (ended->fatal) stop(cause_of(ended->fatal));
     if (ended->problem) {
-      report(error_of_attempt(*ended->record, ended->problem));
+      report(error_of_attempt(*ended->record, ended->problem), ended->is_retried);
     } else {
       ++statistics_.succeeded;
     }
     jobs_.erase(ended);
   }
 
-  void report(const error& problem) {
+  void report(const error& problem, bool is_retried = false) {
     if (engine_->is_abandoned()) return;
-    if (!options_.on_error) return engine_->config().log(log_level::error, problem.message());
+    if (!options_.on_error) return log(problem, is_retried);
     try {
       options_.on_error(problem);
     } catch (...) {
       stop(error_of_handler(std::current_exception()));
     }
+  }
+
+  void log(const error& problem, bool is_retried) {
+    const std::optional<std::string> line = retry_log_.line_for(problem, is_retried, after({}));
+    if (line) engine_->config().log(log_level::error, *line);
   }
 
   // --- the end
@@ -299,6 +307,7 @@ class async_share_loop : public std::enable_shared_from_this<async_share_loop> {
   std::list<job> jobs_;
   demand_estimate estimate_{*engine_};
   job_statistics statistics_;
+  retry_log retry_log_;
 };
 
 }  // namespace

@@ -149,7 +149,7 @@ bool share_workers::handle(const acquired_record& record) {
 
   if (attempt.fatal()) fail(attempt.fatal());
   if (!attempt.problem()) return true;
-  report(error_of_attempt(record, attempt.problem()));
+  report(error_of_attempt(record, attempt.problem()), attempt.is_retried());
   return false;
 }
 
@@ -218,14 +218,14 @@ void share_workers::handle_last_deliveries(polled_records& supply) {
 
 // --- errors
 
-void share_workers::report(const error& problem) {
+void share_workers::report(const error& problem, bool is_retried) {
   const std::lock_guard lock(reporting_);
   if (engine_.is_abandoned()) return;
   try {
     if (options_.on_error) {
       options_.on_error(problem);
-    } else {
-      engine_.config().log(log_level::error, problem.message());
+    } else if (const std::optional<std::string> line = retry_log_.line_for(problem, is_retried, after({}))) {
+      engine_.config().log(log_level::error, *line);
     }
   } catch (...) {
     fail(std::current_exception());

@@ -14,6 +14,7 @@
 #include "client/loops/share/share_loop_end.hpp"
 #include "client/progress/failure_rules.hpp"
 #include "client/progress/loop_options.hpp"
+#include "client/progress/retry_log.hpp"
 
 namespace kafka::client {
 
@@ -49,7 +50,7 @@ class share_workers {
 
   /// Passes the error to `on_error`, or logs it if there is no such handler. An exception from `on_error` goes to
   /// fail().
-  void report(const error& problem);
+  void report(const error& problem, bool is_retried = false);
   /// Makes all threads stop. run() rethrows the first exception that was passed here.
   void fail(std::exception_ptr thrown) noexcept;
   [[nodiscard]] bool must_stop() const noexcept {
@@ -66,7 +67,8 @@ class share_workers {
   std::atomic<std::size_t> free_threads_{0};
   std::mutex polling_;  // guards supply_
   std::shared_ptr<polled_records> supply_;
-  std::mutex reporting_;
+  std::mutex reporting_;  // guards retry_log_
+  retry_log retry_log_;
   std::atomic<bool> has_failed_{false};
   std::exception_ptr thrown_;
 };
