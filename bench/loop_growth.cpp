@@ -307,6 +307,7 @@ std::vector<growth_case> cases_for(const std::string& brokers) {
   const std::vector<std::string> sequential{"run", "run_batches", "async_run", "processor"};
   const std::vector<std::string> batches{"run_batches", "async_run_batches"};
   const std::vector<std::string> processors{"processor", "async processor"};
+  const std::vector<std::string> wide{"run_parallel", "async_run", "async processor", "processor"};
   const std::vector<std::string> readers{"run", "catch_up", "async_run", "async_catch_up"};
   return {
       {"records", "records that the allowance holds back: a call", 10'000, parallel, in_scene(held_records)},
@@ -319,7 +320,7 @@ std::vector<growth_case> cases_for(const std::string& brokers) {
        {"async processor"},
        in_scene(output_behind_record)},
       {"table", "partitions of 100 records: a partition", 1000, readers, in_scene(many_partitions)},
-      {"concurrent", "partitions of 30 records: a record", 1000, parallel, in_scene(concurrent_partitions)},
+      {"concurrent", "partitions of 30 records: a record", 1000, wide, in_scene(concurrent_partitions)},
       {"json", "items of an Avro array: 1,000 items", 1000, {"to_json", "async_to_json"}, to_json},
   };
 }

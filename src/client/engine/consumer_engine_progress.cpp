@@ -125,7 +125,10 @@ records consumer_engine::receive(std::vector<record_chunk> polled) {
 
 group::offsets::positions consumer_engine::offsets_of(const std::vector<topic_partition>& partitions,
                                                       progress_stage stage) {
-  update_progress();
+  {
+    const std::lock_guard attached(loop_mutex_);
+    if (loop_) loop_->report_progress_of(partitions);
+  }
   return locked([&] { return partitions_.offsets_of(partitions, stage); });
 }
 

@@ -28,6 +28,8 @@ class record_loop {
   /// not reported yet. Reporting only on request saves taking a lock for each record. Called from any thread. Reporting
   /// too little is safe: records may be repeated, but are not lost.
   virtual void report_progress() = 0;
+  /// The same if the engine reads only these partitions.
+  virtual void report_progress_of(const std::vector<topic_partition>& /*partitions*/) { report_progress(); }
   /// These partitions are being revoked or, unless `may_commit`, are lost. The loop starts no more of their records,
   /// and returns the result of next_revocation_step(). Until that is `give_up`, this change of the assignment and all
   /// later ones stay queued, and each poll calls this again.

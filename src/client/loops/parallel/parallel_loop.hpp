@@ -36,6 +36,7 @@ namespace kafka::client {
 class parallel_loop : public record_loop {
  public:
   void report_progress() final;
+  void report_progress_of(const std::vector<topic_partition>& partitions) final;
   [[nodiscard]] revocation_step prepare_revocation(const std::vector<topic_partition>& partitions,
                                                    bool may_commit) final;
   void give_up(const std::vector<topic_partition>& partitions, bool may_commit) override;

@@ -24,6 +24,17 @@ void parallel_loop::report_progress() {
   }
 }
 
+void parallel_loop::report_progress_of(const std::vector<topic_partition>& partitions) {
+  batches spent;
+  const std::lock_guard lock(mutex_);
+  collect_finished(spent);
+  wake_handlers();
+  for (const topic_partition& where : partitions) {
+    const auto found = partitions_.find(where);
+    if (found != partitions_.end() && has_progress(found->second)) report_partition(where, found->second);
+  }
+}
+
 void parallel_loop::commit_if_due() {
   const steady_time now = std::chrono::steady_clock::now();
   if (now < commit_at_) return;

@@ -153,7 +153,7 @@ class processor_run final : public processor_handlers {
     schedule_.set_throttle(queue, throttle::off);
 
     // The transactions are slower than the handlers. More results would only be lost in an abort.
-    const std::size_t enough = std::max(session_->config().batch_records_max, handlers_max_);
+    const std::size_t enough = std::max({session_->config().batch_records_max, handlers_max_, partitions});
     const bool is_ahead = has_releasable(queue) && held_[queue].size() * partitions / 4 > enough;
     if (is_ahead) has_suspended_partition_ = true;
     return is_ahead;
@@ -210,6 +210,7 @@ class processor_run final : public processor_handlers {
 
   void advance() override {
     drive();
+    released_bytes_ = 0;
     concurrent_run::advance();
   }
 
@@ -255,7 +256,8 @@ class processor_run final : public processor_handlers {
     session_->apply_result();
     if (engine_.is_abandoned()) return;
     session_->take_first_positions();
-    release_output();
+    const bool has_more_output = !release_output();
+    resume_partitions_if_due(has_more_output);
     recycle_dropped();
 
     const steady_time now = client::after({});
@@ -271,10 +273,19 @@ class processor_run final : public processor_handlers {
     if (stage_ == stage::running) drive_by(machine_.deadline());
   }
 
-  /// Moves held output into the transaction, until that is full or the producer has to be waited for.
-  void release_output() {
-    if (adding_ != none && !continue_record()) return;
-    if (stage_ == stage::out_of_time) return;
+  /// Resuming looks at all partitions, here and in the engine. So that the cost of a record does not grow with their
+  /// number, it waits until as much as one call for each is released, unless the transactions run out of output.
+  void resume_partitions_if_due(bool has_more_output) {
+    if (!has_suspended_partition_ || released_bytes_ == 0) return;
+    if (has_more_output && released_bytes_ < partition_count_ * sizeof(held_call)) return;
+    has_suspended_partition_ = false;
+    post_advance();
+  }
+
+  /// Moves held output into the transaction. Returns false if that is full, or the producer has to be waited for.
+  [[nodiscard]] bool release_output() {
+    if (adding_ != none && !continue_record()) return false;
+    if (stage_ == stage::out_of_time) return false;
     // The partitions take turns, so that each gets into some transaction.
     for (std::size_t left = turns_.size(); left > 0; --left) {
       const queue_id queue = turns_.front();
@@ -286,11 +297,12 @@ class processor_run final : public processor_handlers {
       const std::size_t begun_before = records_begun_;
       const bool takes_more = release_partition(queue);
       // A partition that has got nothing into a full transaction keeps its turn.
-      if (!takes_more && records_begun_ == begun_before) return;
+      if (!takes_more && records_begun_ == begun_before) return false;
       turns_.push_back(queue);
       turns_.pop_front();
-      if (!takes_more) return;
+      if (!takes_more) return false;
     }
+    return true;
   }
 
   /// Returns false if the transaction takes no more records now.
@@ -333,13 +345,14 @@ class processor_run final : public processor_handlers {
     dropped_.emplace_back();
     {
       const std::lock_guard lock(mutex_);
-      held_bytes_ -= held.bytes();
+      const std::size_t before = held.bytes();
       dropped_.back() = held.take_first();
-      held_bytes_ += held.bytes();
+      const std::size_t freed = before - held.bytes();
+      held_bytes_ -= freed;
+      released_bytes_ += freed;
     }
     machine_.end_record();
     adding_ = none;
-    if (std::exchange(has_suspended_partition_, false)) post_advance();
   }
 
   processor_machine& machine_ = session_->machine();
@@ -361,6 +374,8 @@ class processor_run final : public processor_handlers {
   bool is_commit_awaited_ = false;
   /// A release may let holds_too_much() resume a partition.
   bool has_suspended_partition_ = false;
+  /// How much of `held_bytes_` was released since the partitions were last looked at.
+  std::size_t released_bytes_ = 0;
   boost::asio::steady_timer drive_timer_{strand_};
   /// When that timer expires; the epoch if that is within `release_delay`.
   steady_time drive_at_ = never;
