@@ -234,8 +234,8 @@ class consumer {
   /// iteration ends early, so are the records that it has not reached. If one call takes longer than max_poll_interval,
   /// the consumer loses its partitions and the batch is read again. After a call that took more than a quarter of
   /// max_poll_interval, batches become smaller. With consumer_config::on_failure, a failed batch is retried in halves,
-  /// down to the record that fails, and only single records use up attempts. The batch's stop token is triggered by any
-  /// of its partitions.
+  /// down to the record that fails, and only single records use up attempts. While bad records are frequent, batches
+  /// are smaller. The batch's stop token is triggered by any of its partitions.
   void run_batches(const loop_handler<void, const records&>& handler, std::stop_token stop = {},
                    const std::function<void(const error& failure)>& on_error = {});
   void run_batches(const loop_handler<void, const records&>& handler, error& failure, const std::stop_token& stop = {},

@@ -90,6 +90,23 @@ TEST_CASE_METHOD(bulk_insert, "one bad record in 500 costs at most 25 calls") {
   CHECK(letter_count() == 1);
 }
 
+TEST_CASE_METHOD(bulk_insert, "among many bad records, each is passed only a few times, and whole polls follow") {
+  const std::size_t distance = GENERATE(5U, 20U, 100U);
+  CAPTURE(distance);
+  constexpr std::size_t damaged = 2000;
+  std::string values = std::string(damaged + 3000, 'v') + ".";
+  for (std::size_t index = 3; index < damaged; index += distance) values[index] = '!';
+  append(values);
+  config.poll_records_max = 1000;
+  config.on_failure.attempts = 1;
+  run();
+  std::size_t passed = 0;
+  for (const std::string& rows : calls) passed += rows.size();
+  CHECK(passed <= 3 * values.size());
+  CHECK(calls.at(calls.size() - 2).size() == 1000);
+  CHECK(letter_count() == damaged / distance);
+}
+
 TEST_CASE_METHOD(bulk_insert, "a batch that fails only once costs two more calls") {
   append("abcdefg.");
   on_call = [&](const std::string&, const std::stop_token&) {

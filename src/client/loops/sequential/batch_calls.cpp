@@ -63,6 +63,7 @@ void batch_calls::receive_batch() {
   while (!ends_.empty() && ends_.back() <= next_) ends_.pop_back();
   const std::size_t end = ends_.empty() ? views_.size() : ends_.back();
 
+  const std::size_t size_max = batch_size_max();
   const std::stop_token* linked = nullptr;
   while (next_ < end) {
     const record_view& record = views_[next_];
@@ -81,8 +82,14 @@ void batch_calls::receive_batch() {
       linked = &poll_->stop();
       link_token(*linked);
     }
-    if (has_failed || is_probing_) return;
+    if (has_failed || count_ == size_max) return;
   }
+}
+
+std::size_t batch_calls::batch_size_max() const noexcept {
+  if (is_probing_) return 1;
+  // A batch that spans many bad records would be passed and halved again for each of them.
+  return std::max(last_distance_, good_since_bad_.value_or(0));
 }
 
 void batch_calls::add_to_batch(std::size_t index) {
@@ -160,17 +167,31 @@ std::size_t batch_calls::processed_count() const noexcept {
 
 void batch_calls::on_record_ended(const std::exception_ptr& thrown) {
   if (!thrown && processed_count() == 0) return poll_->leave_unprocessed();
+  const bool is_retry = poll_->previous_failure() != nullptr;
   poll_->on_handler_ended(thrown);
-  if (!thrown) return;
+  if (!thrown) return count_good(1);
+  if (!is_retry) count_bad();
   // This explains the failures of the batches around it.
   ends_.clear();
   is_probing_ = true;
+}
+
+void batch_calls::count_good(std::size_t count) noexcept {
+  if (good_since_bad_) *good_since_bad_ += count;
+}
+
+void batch_calls::count_bad() noexcept {
+  const std::size_t distance = good_since_bad_.value_or(0);
+  // Failures in a row may be an outage, after which whole batches should follow.
+  if (distance > 0) last_distance_ = distance;
+  good_since_bad_ = 0;
 }
 
 void batch_calls::on_batch_returned() {
   if (control_.is_interrupted(stop_)) return poll_->mark_first_processed(0);
   const std::size_t processed = processed_count();
   control_.on_processed(processed);
+  count_good(processed);
   if (processed < count_) return poll_->mark_first_processed(index_of(processed));
   poll_->mark_received_processed();
   // The IO thread commits this if the next call is slow.

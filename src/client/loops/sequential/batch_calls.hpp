@@ -3,10 +3,12 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <exception>
 #include <functional>
 #include <list>
 #include <memory>
+#include <optional>
 #include <span>
 #include <stop_token>
 #include <vector>
@@ -61,6 +63,7 @@ class batch_calls {
 
   /// Receives the records of the next batch, which may be none.
   void receive_batch();
+  [[nodiscard]] std::size_t batch_size_max() const noexcept;
   void add_to_batch(std::size_t index);
   void link_token(const std::stop_token& of_partition);
   /// Makes the batch's records unreceived. The next batch ends before the record with the index `end`.
@@ -73,6 +76,8 @@ class batch_calls {
   /// How many records of the batch its handler has processed, if it has returned.
   [[nodiscard]] std::size_t processed_count() const noexcept;
   void on_record_ended(const std::exception_ptr& thrown);
+  void count_good(std::size_t count) noexcept;
+  void count_bad() noexcept;
   void on_batch_returned();
   void on_batch_failed(const std::exception_ptr& thrown);
   void adapt_records_max();
@@ -83,6 +88,10 @@ class batch_calls {
   /// The last call has failed for a single record. If an outage is the cause, halving a batch would only find its first
   /// record, so the next call gets a single one too.
   bool is_probing_ = false;
+  /// How many records were processed since the last bad one; empty before the first.
+  std::optional<std::size_t> good_since_bad_;
+  /// The same between the last two that were not neighbours.
+  std::size_t last_distance_ = SIZE_MAX;
 
   // The poll.
   current_poll* poll_ = nullptr;
