@@ -94,6 +94,20 @@ TEST_CASE_METHOD(loop_in_outage, "each record that a loop processes allows one m
   CHECK(letter_count() == 13);
 }
 
+TEST_CASE_METHOD(failing_loop, "bad records that are scattered over a backlog hold back no loop") {
+  with_each_loop();
+  CAPTURE(+how);
+  values backlog = numbered(300);
+  for (std::size_t index = 5; index < backlog.size(); index += 10) backlog[index] += "!";
+  append(backlog);
+  write_letters(3);
+  config.on_failure.backoff_max = 1h;
+  config.processing_order = processing_order::none;
+  start();
+  await_stored(300);
+  CHECK(values_in("dead").size() == 30);
+}
+
 TEST_CASE_METHOD(loop_in_outage, "a loop that holds back commits, rebalances and stops on time") {
   CAPTURE(+how);
   config.processing_order = processing_order::partition;

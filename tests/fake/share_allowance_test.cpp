@@ -99,6 +99,17 @@ TEST_CASE_METHOD(thirty_jobs, "each record that a share loop processes allows on
   CHECK(letters().size() == 15);
 }
 
+TEST_CASE_METHOD(thirty_jobs, "the good jobs that are done while bad ones back off allow their letters") {
+  policy.attempts = 3;
+  policy.backoff = 500ms;
+  policy.backoff_max = 1h;
+  const auto handle = [&](const acquired_record& job) {
+    if (job.offset() % 2 == 0) poison(job);
+  };
+  REQUIRE_FALSE(run_during(handle, [&] { await_end(); }));
+  CHECK(letters().size() == 15);
+}
+
 TEST_CASE_METHOD(thirty_jobs, "a rejection needs no allowance, but a release does") {
   const decision what = GENERATE(decision::reject, decision::release);
   REQUIRE_FALSE(run_during([&](const acquired_record& job) { (void)job.decide(what); }, [] { pass(9s); }));
@@ -111,18 +122,32 @@ TEST_CASE_METHOD(thirty_jobs, "a share record that is held back backs off even i
   CHECK(attempts.size() <= 10 + (20 * 4));
 }
 
-TEST_CASE("a share loop that ends releases a record that it holds back, or saves its last delivery in a letter") {
-  const bool is_last = GENERATE(false, true);
-  policy_loop jobs(5, is_last ? 4 : 0);
+TEST_CASE("a share loop that ends releases a record that it holds back, or saves what may be its last delivery") {
+  const bool may_be_last = GENERATE(false, true);
+  policy_loop jobs(5, may_be_last ? 1 : 0);
+  if (may_be_last) jobs.hide_limit();
   jobs.policy = {.attempts = 1, .backoff = 1min, .letter_allowance = 0};
   jobs.write_letters();
   jobs.stop_at_problem = true;
   REQUIRE_FALSE(jobs.run(poison));
+  CHECK(jobs.letters().empty());
   REQUIRE_FALSE(jobs.close());
-  CHECK(steady_clock::now() - jobs.times.at(0) < 2s);
-  CHECK(jobs.letters().size() == (is_last ? 1 : 0));
-  if (!is_last) CHECK(jobs.state().records == std::vector{job_state{job_status::available, 1}});
+  CHECK(jobs.letters().size() == (may_be_last ? 1 : 0));
+  if (!may_be_last) CHECK(steady_clock::now() - jobs.times.at(0) < 2s);
+  if (!may_be_last) CHECK(jobs.state().records == std::vector{job_state{job_status::available, 1}});
   CHECK(jobs.metrics().stalls.empty());
+}
+
+TEST_CASE("a last delivery is not held back, because a crash would lose it") {
+  policy_loop jobs(5, 4);
+  jobs.policy = {.attempts = 1, .backoff = 1min, .letter_allowance = 0};
+  jobs.write_letters();
+  REQUIRE_FALSE(jobs.run([&](const acquired_record& job) {
+    if (jobs.attempts.size() > 1) jobs.stop();
+    poison(job);
+  }));
+  CHECK(jobs.attempts.size() == 1);
+  CHECK(jobs.letters().size() == 1);
 }
 
 TEST_CASE("a share loop writes a letter of 2 MB, and does not wait for linger") {

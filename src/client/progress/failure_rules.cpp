@@ -117,8 +117,12 @@ failure_verdict judge_failure(const failure_policy& policy, const failed_call& c
   }
 
   out.next = step_for(policy, action, attempt);
-  const bool needs_allowance = out.next == failure_verdict::step::write_letter && is_guess(action, usual, out.cause);
-  if (needs_allowance && !allowance.take(call.now)) {
+  // Not only after the first attempt, which another member of a share group may have made.
+  const bool has_attempts_left = action == failure_action::retry && attempt < policy.attempts;
+  if (has_attempts_left && !policy.dead_letters.topic.empty()) allowance.reserve(call.record, call.now);
+  const bool gives_up = out.next == failure_verdict::step::write_letter;
+  const bool needs_allowance = gives_up && call.may_hold_back && is_guess(action, usual, out.cause);
+  if (needs_allowance && !allowance.take_reserved(call.record) && !allowance.take(call.now)) {
     action = failure_action::wait;
     out.next = failure_verdict::step::retry;
     out.hold = allowance.hold_back(call.record.to_topic_partition(), out.cause, call.now);

@@ -2,6 +2,8 @@
 #include "client/progress/letter_allowance.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <string_view>
 #include <utility>
 
 namespace kafka::client {
@@ -9,12 +11,16 @@ namespace kafka::client {
 namespace {
 
 constexpr std::chrono::minutes log_interval{1};
+/// About as many records as a parallel loop holds by default.
+constexpr std::size_t reservations_max = 65'536;
 
 std::string describe_hold(const error& last_error) {
-  return last_error.message() +
-         "; the allowance of dead letters is used up, so failed records wait and are retried. If they are bad, throw "
-         "malformed_record or let `classify` choose dead_letter, or raise on_failure.letter_allowance "
-         "(handler.letter.allowance)";
+  std::string out = last_error.message() +
+                    "; the allowance of dead letters is used up, so failed records wait and are retried. If they are "
+                    "bad, throw malformed_record";
+  // For this error, dead_letter is the usual choice, and so tells nothing about the record.
+  if (last_error != client_errc::incompatible_record) out += " or let `classify` choose dead_letter";
+  return out + ", or raise on_failure.letter_allowance (handler.letter.allowance)";
 }
 
 }  // namespace
@@ -44,10 +50,36 @@ void letter_allowance::refill(steady_time now) noexcept {
 bool letter_allowance::take(steady_time now) {
   if (limit_ < 0) return true;
   const std::lock_guard lock(mutex_);
+  return take_locked(now);
+}
+
+bool letter_allowance::take_locked(steady_time now) noexcept {
   refill(now);
   if (taken_ >= limit_) return false;
   ++taken_;
   return true;
+}
+
+letter_allowance::record_id letter_allowance::id_of(const record_view& record) noexcept {
+  return {std::hash<std::string_view>()(record.topic()), record.partition(), record.offset()};
+}
+
+void letter_allowance::reserve(const record_view& record, steady_time now) {
+  if (limit_ < 0) return;
+  const record_id id = id_of(record);
+  const std::lock_guard lock(mutex_);
+  if (reserved_.contains(id)) return;
+  if (!take_locked(now)) return;
+  reserved_in_order_.push_back(id);
+  reserved_.insert(id);
+  if (reserved_in_order_.size() <= reservations_max) return;
+  reserved_.erase(reserved_in_order_.front());
+  reserved_in_order_.pop_front();
+}
+
+bool letter_allowance::take_reserved(const record_view& record) {
+  const std::lock_guard lock(mutex_);
+  return reserved_.erase(id_of(record)) > 0;
 }
 
 letter_allowance::hold letter_allowance::hold_back(const topic_partition& where, const error& cause, steady_time now) {

@@ -5,16 +5,20 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include <kafka/error.hpp>
 #include <kafka/failure_policy.hpp>
 #include <kafka/metrics.hpp>
+#include <kafka/record.hpp>
 #include <kafka/types.hpp>
 
 #include "base/time.hpp"
@@ -36,6 +40,11 @@ class letter_allowance {
   }
   /// Returns false if no letter is left.
   [[nodiscard]] bool take(steady_time now);
+  /// For a record that has attempts left: sets one letter aside for it, if possible. In a parallel loop, the good
+  /// records around it are processed while it backs off, and would otherwise give nothing back.
+  void reserve(const record_view& record, steady_time now);
+  /// Returns false if no letter was set aside for the record.
+  [[nodiscard]] bool take_reserved(const record_view& record);
 
   /// For a record that take() has refused. `cause` is its failure.
   [[nodiscard]] hold hold_back(const topic_partition& where, const error& cause, steady_time now);
@@ -49,9 +58,14 @@ class letter_allowance {
     error last_error;
   };
 
+  /// The hash of the topic's name, the partition and the offset.
+  using record_id = std::tuple<std::size_t, std::int32_t, std::int64_t>;
+
+  [[nodiscard]] static record_id id_of(const record_view& record) noexcept;
   void give_back(std::size_t count) noexcept;
-  /// With the lock.
+  /// These two need the lock.
   void refill(steady_time now) noexcept;
+  [[nodiscard]] bool take_locked(steady_time now) noexcept;
 
   /// Negative: no limit.
   const std::int32_t limit_;
@@ -62,6 +76,9 @@ class letter_allowance {
   std::atomic<std::int64_t> taken_{0};
   /// The time up to which letters were given back.
   steady_time refilled_at_{};
+  /// A record that succeeds after all, or goes to another member, stays here until newer ones push it out.
+  std::set<record_id> reserved_;
+  std::deque<record_id> reserved_in_order_;
   std::map<topic_partition, std::weak_ptr<held_partition>> held_;
   std::atomic<bool> has_log_line_{false};
   std::string log_line_;

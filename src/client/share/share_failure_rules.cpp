@@ -39,8 +39,12 @@ share_judgement ask_policy(const unfinished_record& unfinished, const failure_po
   if (!thrown) thrown = std::make_exception_ptr(error(client_errc::handler_failed, std::string(unfinished.cause.text)));
 
   failure_count count{.attempts = unfinished.attempt - 1};
+  const failed_call call{.record = unfinished.record,
+                         .thrown = thrown,
+                         .now = unfinished.now,
+                         .may_hold_back = !unfinished.is_last_delivery};
   // The verdict's wait is not used, because share_ledger times all retries.
-  const failure_verdict verdict = judge_failure(policy, {unfinished.record, thrown, unfinished.now}, count, allowance);
+  const failure_verdict verdict = judge_failure(policy, call, count, allowance);
   if (verdict.next == failure_verdict::step::stop) return {policy_decision::end_loop, verdict.thrown};
   if (verdict.next == failure_verdict::step::write_letter) return {policy_decision::dead_letter};
   const bool has_used_attempt = count.attempts == unfinished.attempt;

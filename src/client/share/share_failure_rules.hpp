@@ -57,6 +57,8 @@ struct unfinished_record {
   /// Starts at 1. Includes earlier deliveries.
   int attempt = 1;
   steady_time now{};
+  /// The broker archives it if this member loses its connection or dies.
+  bool is_last_delivery = false;
 };
 
 struct share_judgement {

@@ -157,7 +157,7 @@ void attempt_book::maybe_fail(int member, int number) {
   const bool is_malformed = one.what == fate::malformed || one.what == fate::framed;
   if (is_malformed && !is_outage) throw error(client_errc::malformed_record, "as planned");
   ++one.attempts_used;
-  throw bound_.failure_of(member);
+  throw bound_.failure_of(member, number);
 }
 
 void attempt_book::finish(int member, std::span<const int> numbers, bool may_repeat) {

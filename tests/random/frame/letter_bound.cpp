@@ -31,9 +31,16 @@ void letter_bound::on_processed(int consumer, std::size_t count) {
   processed.insert(processed.end(), count, wall_time_now());
 }
 
-std::runtime_error letter_bound::failure_of(int consumer) {
+void letter_bound::on_failing(int consumer, int record) {
   const std::lock_guard lock(mutex_);
-  failures_.push_back({consumer, wall_time_now(), consumers_[consumer].processed.size()});
+  history& known = consumers_[consumer];
+  known.failing.try_emplace(record, first_failure{known.failing.size(), wall_time_now(), known.processed.size()});
+}
+
+std::runtime_error letter_bound::failure_of(int consumer, int record) {
+  on_failing(consumer, record);
+  const std::lock_guard lock(mutex_);
+  failures_.push_back({consumer, consumers_[consumer].failing.at(record)});
   return std::runtime_error(joined({serial_prefix, failures_.size() - 1}));
 }
 
@@ -55,29 +62,31 @@ void letter_bound::on_letter(std::string_view reason, timestamp_ms written_at) {
 
 void letter_bound::judge() const {
   const std::lock_guard lock(mutex_);
-  for (auto first = failures_.begin(); first != failures_.end(); ++first) {
-    if (first->written_at && !holds_from(first)) return;
+  std::vector<failure> letters = failures_;
+  std::erase_if(letters, [](const failure& one) { return !one.written_at; });
+  std::ranges::sort(letters, {}, &failure::written_at);
+  for (const failure& first : letters) {
+    if (!holds_from(first, letters)) return;
   }
 }
 
-bool letter_bound::holds_from(std::vector<failure>::const_iterator first) const {
-  const history& consumer = consumers_.at(first->consumer);
+bool letter_bound::holds_from(const failure& first, std::span<const failure> letters) const {
+  const history& consumer = consumers_.at(first.consumer);
   // The loop may not yet have seen that its other handlers had returned.
-  const std::size_t counted_before =
-      first->processed_before - std::min(first->processed_before, consumer.concurrency - 1);
+  const std::size_t processed_before = first.since.processed_before;
+  const std::size_t counted_before = processed_before - std::min(processed_before, consumer.concurrency - 1);
   const auto uncounted = std::span(consumer.processed).subspan(counted_before);
 
-  std::int64_t letters = 0;
-  timestamp_ms end = first->thrown_at;
-  for (const failure& one : std::span(first, failures_.end())) {
-    if (one.consumer != first->consumer || !one.written_at) continue;
-    ++letters;
-    end = std::max(end, *one.written_at);
+  std::int64_t count = 0;
+  for (const failure& one : letters) {
+    if (one.consumer != first.consumer || one.since.serial < first.since.serial) continue;
+    ++count;
+    const timestamp_ms end = std::max(first.since.at, one.written_at.value_or(0));
     const std::int64_t processed = std::ranges::upper_bound(uncounted, end) - uncounted.begin();
     // Both times are rounded down.
-    const millis period(end - first->thrown_at + 1);
-    if (letters <= consumer.allowance + processed + (period / consumer.refill_interval)) continue;
-    broken("letter-flood", {"member ", one.consumer, " writes ", letters, " letters on a guess in ", period,
+    const millis period(end - first.since.at + 1);
+    if (count <= consumer.allowance + processed + (period / consumer.refill_interval)) continue;
+    broken("letter-flood", {"member ", one.consumer, " writes ", count, " letters on a guess in ", period,
                             ", with an allowance of ", consumer.allowance, " and ", processed, " processed records"});
     return false;
   }

@@ -157,6 +157,13 @@ void job_board::judge_waiting() {
                          idle->first, " has had a free thread for ", now() - idle->second.free_since});
 }
 
+bool job_board::is_past_redelivery(const acquired_record& record) const {
+  const fake_share_state state = cluster_.share_state(group, topic, record.partition());
+  if (record.offset() < state.start_offset) return true;
+  const auto index = static_cast<std::size_t>(record.offset() - state.start_offset);
+  return index < state.records.size() && state.records[index].attempts >= rules_.attempts_max;
+}
+
 bool job_board::is_finished() {
   const std::lock_guard lock(mutex_);
   std::map<std::int32_t, std::int64_t> ends;

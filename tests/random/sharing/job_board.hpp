@@ -65,6 +65,9 @@ class job_board {
   /// A cancelled attempt fails, whatever the job's plan says.
   [[nodiscard]] job_result end(int member, const acquired_record& record, bool is_cancelled = false);
 
+  /// Whether the broker will not deliver the job again.
+  [[nodiscard]] bool is_past_redelivery(const acquired_record& record) const;
+
   void decided(const decided_range& range);
   /// Takes a line of a member's log, which may name jobs that closing has given up.
   void logged(std::string_view text);

@@ -251,8 +251,11 @@ job_result share_member::end_job(const phase& current, const acquired_record& re
 void share_member::fail_job(const phase& current, const acquired_record& record) {
   if (rules_.has_dead_letters && chance(20))
     throw error(client_errc::connection_lost, "an outage, which uses up no attempt");
+  const int job = number_in(record.value());
+  board_.bound().on_failing(number_, job);
   if (chance(30)) return (void)record.release();
-  const std::runtime_error failure = board_.bound().failure_of(number_);
+  if (board_.is_past_redelivery(record)) throw std::runtime_error("a last delivery, whose letter needs no allowance");
+  const std::runtime_error failure = board_.bound().failure_of(number_, job);
   if (current.may_end) board_.bound().on_loop_ending(number_);
   throw failure;
 }

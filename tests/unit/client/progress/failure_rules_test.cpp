@@ -128,6 +128,16 @@ TEST_CASE_METHOD(one_failed_record, "a letter needs the allowance unless its rec
   CHECK((verdict.hold != nullptr) == is_guess);
 }
 
+TEST_CASE_METHOD(one_failed_record, "a record takes its letter from the allowance once, when it first fails here") {
+  const std::runtime_error no("no");
+  count.attempts = GENERATE(0, 1);  // in a share group, another member may have made the first attempt
+  while (count.attempts < 2) REQUIRE(judge(no).next == step::retry);
+  for (int letters = 0; letters < 9; ++letters) REQUIRE(allowance.take(now));
+  CHECK_FALSE(allowance.take(now));
+  CHECK(judge(no).next == step::write_letter);
+  CHECK(judge(no).hold);
+}
+
 TEST_CASE_METHOD(one_failed_record, "a record that is held back backs off, and gets its letter when one is left") {
   for (int letters = 0; letters < 10; ++letters) REQUIRE(allowance.take(now));
   for (const auto wait : {100ms, 200ms, 400ms, 800ms, 1600ms}) {

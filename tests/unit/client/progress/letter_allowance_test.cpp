@@ -100,5 +100,11 @@ TEST_CASE_METHOD(usual_allowance, "holding back is logged once a minute, with it
   CHECK_THAT(allowance.take_log_line().value(), Contains("t-3"));
 }
 
+TEST_CASE_METHOD(usual_allowance, "the log does not recommend classify for an incompatible record") {
+  using Catch::Matchers::Contains;
+  (void)allowance.hold_back({"t", 1}, client_errc::incompatible_record, now);
+  CHECK_THAT(allowance.take_log_line().value(), Contains("malformed_record") && !Contains("classify"));
+}
+
 }  // namespace
 }  // namespace kafka::client
