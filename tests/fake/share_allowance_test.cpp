@@ -77,14 +77,13 @@ TEST_CASE_METHOD(thirty_jobs, "without on_error, a share loop logs each letter, 
   has_error_handler = false;
   std::atomic<std::size_t> lines = 0;
   log = [&](log_level, std::string_view text) {
-    if (text.starts_with("attempt ")) ++lines;
+    if (text.find(" at offset ") != std::string_view::npos) ++lines;
   };
   REQUIRE_FALSE(run_during(poison, [] { pass(4s); }));
   CHECK(letters().size() == 10);
   CHECK(attempts.size() > 100);
-  const std::size_t retry_lines = lines - letters().size();
-  CHECK(retry_lines > 10);
-  CHECK(retry_lines <= 14);
+  CHECK(lines > 10 + 10);
+  CHECK(lines <= 10 + 14);
 }
 
 TEST_CASE_METHOD(thirty_jobs, "each record that a share loop processes allows one more letter") {
@@ -129,11 +128,15 @@ TEST_CASE("a share loop that ends releases a record that it holds back, or saves
   jobs.policy = {.attempts = 1, .backoff = 1min, .letter_allowance = 0};
   jobs.write_letters();
   jobs.stop_at_problem = true;
+  std::atomic<bool> was_held_back = false;
+  jobs.log = [&](log_level, std::string_view text) {
+    if (text.find("letter_allowance") != std::string_view::npos) was_held_back = true;
+  };
   REQUIRE_FALSE(jobs.run(poison));
-  CHECK(jobs.letters().empty());
   REQUIRE_FALSE(jobs.close());
+  CHECK(was_held_back);
   CHECK(jobs.letters().size() == (may_be_last ? 1 : 0));
-  if (!may_be_last) CHECK(steady_clock::now() - jobs.times.at(0) < 2s);
+  CHECK(steady_clock::now() - jobs.times.at(0) < 2s);
   if (!may_be_last) CHECK(jobs.state().records == std::vector{job_state{job_status::available, 1}});
   CHECK(jobs.metrics().stalls.empty());
 }
