@@ -120,9 +120,11 @@ struct failure_policy {
   std::function<failure_action(const handler_failure& failure)> classify = {};
   /// Keeps an outage of the handler's service from turning good records into dead letters. A consumer may write this
   /// many letters without knowing that their records are bad. Each processed record gives one back, and so does each
-  /// `backoff_max` that passes. A failing record takes its letter from the allowance as early as it can. If it has none
-  /// after its last attempt, it is retried, as with failure_action::wait, except on a share group's last delivery. -1:
-  /// no limit.
+  /// `backoff_max` that passes. While none is left, a record that has used its attempts is retried, as with
+  /// failure_action::wait. -1: no limit.
+  ///
+  /// A record takes its letter when it fails, so the records that are processed during its retries count for it, unless
+  /// new records then only fail. A share group's last delivery needs no allowance.
   ///
   /// A record is known to be bad if its handler throws malformed_record, if a share group's handler rejects it, or if
   /// `classify` chooses dead_letter where handler_failure::usual is something else.

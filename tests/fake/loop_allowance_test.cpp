@@ -98,7 +98,7 @@ TEST_CASE_METHOD(failing_loop, "bad records that are scattered over a backlog ho
   with_each_loop();
   CAPTURE(+how);
   values backlog = numbered(300);
-  for (std::size_t index = 5; index < backlog.size(); index += 10) backlog[index] += "!";
+  for (std::size_t index = 5; index < backlog.size(); index += 10) backlog[index] += '!';
   append(backlog);
   write_letters(3);
   config.on_failure.backoff_max = 1h;
@@ -106,6 +106,21 @@ TEST_CASE_METHOD(failing_loop, "bad records that are scattered over a backlog ho
   start();
   await_stored(300);
   CHECK(values_in("dead").size() == 30);
+}
+
+TEST_CASE_METHOD(failing_loop, "the records that have failed just before an outage wait like the others") {
+  how = concurrent_async_run;
+  values backlog = numbered(400, "!");
+  for (std::size_t index = 0; index < 300; index += 2) backlog[index].pop_back();
+  append(backlog);
+  write_letters(3);
+  config.on_failure.backoff_max = 1h;
+  config.processing_order = processing_order::none;
+  start();
+  pass(5s);
+  CHECK(values_in("dead").size() <= 10);
+  is_mended = true;
+  await_stored(400);
 }
 
 TEST_CASE_METHOD(loop_in_outage, "a loop that holds back commits, rebalances and stops on time") {

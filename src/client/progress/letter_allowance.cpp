@@ -29,8 +29,11 @@ letter_allowance::letter_allowance(const failure_policy& policy) noexcept
     : limit_(policy.letter_allowance), refill_interval_(std::max(policy.backoff, policy.backoff_max)) {}
 
 void letter_allowance::give_back(std::size_t count) noexcept {
+  if (count == 0) return;
   const std::lock_guard lock(mutex_);
   taken_ = std::max<std::int64_t>(taken_ - static_cast<std::int64_t>(count), 0);
+  ++success_count_;
+  suspects_outage_ = false;
 }
 
 void letter_allowance::refill(steady_time now) noexcept {
@@ -64,14 +67,17 @@ letter_allowance::record_id letter_allowance::id_of(const record_view& record) n
   return {std::hash<std::string_view>()(record.topic()), record.partition(), record.offset()};
 }
 
-void letter_allowance::reserve(const record_view& record, steady_time now) {
+void letter_allowance::reserve(const record_view& record, std::int32_t attempt, steady_time now) {
   if (limit_ < 0) return;
   const record_id id = id_of(record);
   const std::lock_guard lock(mutex_);
   if (reserved_.contains(id)) return;
-  if (!take_locked(now)) return;
+  if (!take_locked(now)) {
+    if (attempt == 1) suspects_outage_ = true;
+    return;
+  }
   reserved_in_order_.push_back(id);
-  reserved_.insert(id);
+  reserved_.emplace(id, success_count_);
   if (reserved_in_order_.size() <= reservations_max) return;
   reserved_.erase(reserved_in_order_.front());
   reserved_in_order_.pop_front();
@@ -79,7 +85,11 @@ void letter_allowance::reserve(const record_view& record, steady_time now) {
 
 bool letter_allowance::take_reserved(const record_view& record) {
   const std::lock_guard lock(mutex_);
-  return reserved_.erase(id_of(record)) > 0;
+  const auto found = reserved_.find(id_of(record));
+  if (found == reserved_.end()) return false;
+  if (suspects_outage_ && found->second != success_count_) return false;
+  reserved_.erase(found);
+  return true;
 }
 
 letter_allowance::hold letter_allowance::hold_back(const topic_partition& where, const error& cause, steady_time now) {

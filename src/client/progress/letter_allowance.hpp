@@ -10,7 +10,6 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <set>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -41,9 +40,10 @@ class letter_allowance {
   /// Returns false if no letter is left.
   [[nodiscard]] bool take(steady_time now);
   /// For a record that has attempts left: sets one letter aside for it, if possible. In a parallel loop, the good
-  /// records around it are processed while it backs off, and would otherwise give nothing back.
-  void reserve(const record_view& record, steady_time now);
-  /// Returns false if no letter was set aside for the record.
+  /// records around it are processed while it backs off, and would otherwise give nothing back. `attempt` starts at 1.
+  void reserve(const record_view& record, std::int32_t attempt, steady_time now);
+  /// Returns false if no letter was set aside for the record. While new records only fail, it also does that for those
+  /// that were set aside before the last success: a service often fails some calls before it goes down.
   [[nodiscard]] bool take_reserved(const record_view& record);
 
   /// For a record that take() has refused. `cause` is its failure.
@@ -76,8 +76,13 @@ class letter_allowance {
   std::atomic<std::int64_t> taken_{0};
   /// The time up to which letters were given back.
   steady_time refilled_at_{};
-  /// A record that succeeds after all, or goes to another member, stays here until newer ones push it out.
-  std::set<record_id> reserved_;
+  /// How often processed records have given letters back.
+  std::uint64_t success_count_ = 0;
+  /// Since then, a new record has failed and found no letter left.
+  bool suspects_outage_ = false;
+  /// With `success_count_` as of the reservation. A record that succeeds after all, or goes to another member, stays
+  /// here until newer ones push it out.
+  std::map<record_id, std::uint64_t> reserved_;
   std::deque<record_id> reserved_in_order_;
   std::map<topic_partition, std::weak_ptr<held_partition>> held_;
   std::atomic<bool> has_log_line_{false};
