@@ -25,7 +25,7 @@ class failing_program {
     for (const topic_partition& one : book_.partitions()) book_.append(one.partition, between(0, 30));
     maybe_allow_short_stalls();
     book_.inject_at_start();
-    const bool can_flood = plan_.has_letters && plan_.attempts == 1 && !plan_.is_large;
+    const bool can_flood = plan_.has_letters && !plan_.is_large;
     if (can_flood && injects(bug::flooded)) flood();
     faults trouble(cluster_, any_faults(), 55);
     for (int steps = between(3, 10); steps > 0; --steps) step();
