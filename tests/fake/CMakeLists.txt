@@ -110,6 +110,7 @@ kafka_add_test(fake_clients VIRTUAL_TIME SOURCES
     share_loop_test.cpp
     share_limit_test.cpp
     share_policy_test.cpp
+    share_precaution_test.cpp
     telemetry_test.cpp
     whole_programs_test.cpp)
 if(KAFKA_HAVE_TLS)

@@ -109,6 +109,19 @@ TEST_CASE_METHOD(thirty_jobs, "the good jobs that are done while bad ones back o
   CHECK(letters().size() == 15);
 }
 
+TEST_CASE_METHOD(thirty_jobs, "a bad job whose first attempt was another member's also reserves its letter") {
+  REQUIRE(member().poll(30s).size() == 30);
+  policy.attempts = 4;
+  policy.backoff = 500ms;
+  policy.backoff_max = 1h;
+  const auto handle = [&](const acquired_record& job) {
+    if (job.offset() % 2 == 0) poison(job);
+  };
+  REQUIRE_FALSE(run_during(handle, [&] { await_end(); }));
+  CHECK(attempts.at(0) == 2);
+  CHECK(letters().size() == 15);
+}
+
 TEST_CASE_METHOD(thirty_jobs, "a rejection needs no allowance, but a release does") {
   const decision what = GENERATE(decision::reject, decision::release);
   REQUIRE_FALSE(run_during([&](const acquired_record& job) { (void)job.decide(what); }, [] { pass(9s); }));
@@ -139,18 +152,6 @@ TEST_CASE("a share loop that ends releases a record that it holds back, or saves
   CHECK(steady_clock::now() - jobs.times.at(0) < 2s);
   if (!may_be_last) CHECK(jobs.state().records == std::vector{job_state{job_status::available, 1}});
   CHECK(jobs.metrics().stalls.empty());
-}
-
-TEST_CASE("a last delivery is not held back, because a crash would lose it") {
-  policy_loop jobs(5, 4);
-  jobs.policy = {.attempts = 1, .backoff = 1min, .letter_allowance = 0};
-  jobs.write_letters();
-  REQUIRE_FALSE(jobs.run([&](const acquired_record& job) {
-    if (jobs.attempts.size() > 1) jobs.stop();
-    poison(job);
-  }));
-  CHECK(jobs.attempts.size() == 1);
-  CHECK(jobs.letters().size() == 1);
 }
 
 TEST_CASE("a share loop writes a letter of 2 MB, and does not wait for linger") {

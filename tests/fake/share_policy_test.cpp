@@ -127,7 +127,8 @@ TEST_CASE("a plain stop does not trigger the token of a last delivery, whether i
   REQUIRE(jobs.attempts.size() == (starts_later ? 2 : 1));
   REQUIRE(jobs.state().start_offset == 1);
   REQUIRE_FALSE(jobs.close());
-  REQUIRE(jobs.letters().empty());
+  // The only letter is the precaution for the first call's failure.
+  REQUIRE(jobs.letters().size() == (starts_later ? 1 : 0));
 }
 
 TEST_CASE("closing triggers the token of a last delivery, also after a stop") {

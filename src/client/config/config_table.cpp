@@ -488,8 +488,8 @@ constexpr std::array consumer_rows{
     consumer_row{"handler.letter.allowance",
                  "on_failure.letter_allowance",
                  &failure_policy::letter_allowance,
-                 "How many [dead letters](dead-letters.md#outages) may be written while no record succeeds. -1: any "
-                 "number.",
+                 "How many [dead letters](dead-letters.md#outages) may be written beyond one for each processed "
+                 "record. -1: any number.",
                  -1,
                  INT32_MAX,
                  {},

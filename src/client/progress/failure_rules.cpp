@@ -121,7 +121,7 @@ failure_verdict judge_failure(const failure_policy& policy, const failed_call& c
   const bool has_attempts_left = action == failure_action::retry && attempt < policy.attempts;
   if (has_attempts_left && !policy.dead_letters.topic.empty()) allowance.reserve(call.record, attempt, call.now);
   const bool gives_up = out.next == failure_verdict::step::write_letter;
-  const bool needs_allowance = gives_up && call.may_hold_back && is_guess(action, usual, out.cause);
+  const bool needs_allowance = gives_up && is_guess(action, usual, out.cause);
   if (needs_allowance && !allowance.take_reserved(call.record) && !allowance.take(call.now)) {
     action = failure_action::wait;
     out.next = failure_verdict::step::retry;

@@ -49,8 +49,6 @@ struct failed_call {
   steady_time now{};
   /// Chooses the jitter.
   std::uint64_t random = 0;
-  /// False if a record that waits could be lost. Its letter then needs no allowance.
-  bool may_hold_back = true;
 };
 
 /// Returns the exception inside one of Asio's, or null.

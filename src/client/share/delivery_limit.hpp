@@ -41,6 +41,11 @@ class delivery_limit {
     const int from_brokers = confirmed_;
     return from_brokers != 0 ? from_brokers : configured_;
   }
+  /// The known limit, or else the brokers' default.
+  [[nodiscard]] int expected() const noexcept {
+    const int limit = known();
+    return limit != 0 ? limit : default_delivery_limit;
+  }
   /// The lowest limit that the group may have. Whatever could lose a record must assume this one.
   [[nodiscard]] int lowest() const noexcept { return lowest_given(known()); }
 

@@ -5,7 +5,7 @@
 // |---|---|---|
 // | none, or only attempts = 1 | redeliver | is released, so the broker archives it |
 // | with dead letters | dead_letter, end_loop | gets its letter, and is then rejected |
-// | with dead letters | retry, wait | stays locked and is retried here; if the loop is ending, it gets its letter |
+// | with dead letters | retry, wait | gets its letter, and is then retried here, or rejected if the loop is ending |
 // | without dead letters | retry, wait | stays locked and is retried here |
 // | without dead letters | end_loop | stays locked for the next loop; close() releases it and returns an error |
 //
@@ -23,14 +23,10 @@ namespace kafka::client {
 
 namespace {
 
-int attempts_allowed(const failure_policy& policy, int known_limit) noexcept {
-  if (policy.attempts > 0) return policy.attempts;
-  return known_limit != 0 ? known_limit : default_delivery_limit;
-}
-
 share_judgement ask_policy(const unfinished_record& unfinished, const failure_policy& given,
-                           letter_allowance& allowance, int known_limit) {
-  failure_policy policy{.attempts = attempts_allowed(given, known_limit), .dead_letters = given.dead_letters};
+                           letter_allowance& allowance, int expected_limit) {
+  const int attempts = given.attempts > 0 ? given.attempts : expected_limit;
+  failure_policy policy{.attempts = attempts, .dead_letters = given.dead_letters};
   // A copy of the function would have state of its own.
   if (given.classify) policy.classify = std::cref(given.classify);
 
@@ -39,10 +35,7 @@ share_judgement ask_policy(const unfinished_record& unfinished, const failure_po
   if (!thrown) thrown = std::make_exception_ptr(error(client_errc::handler_failed, std::string(unfinished.cause.text)));
 
   failure_count count{.attempts = unfinished.attempt - 1};
-  const failed_call call{.record = unfinished.record,
-                         .thrown = thrown,
-                         .now = unfinished.now,
-                         .may_hold_back = !unfinished.is_last_delivery};
+  const failed_call call{.record = unfinished.record, .thrown = thrown, .now = unfinished.now};
   // The verdict's wait is not used, because share_ledger times all retries.
   const failure_verdict verdict = judge_failure(policy, call, count, allowance);
   if (verdict.next == failure_verdict::step::stop) return {policy_decision::end_loop, verdict.thrown};
@@ -91,7 +84,7 @@ record_action action_without_letter(policy_decision verdict, delivery_stage stag
 }  // namespace
 
 share_judgement judge_unfinished(const unfinished_record& unfinished, const failure_policy& policy,
-                                 letter_allowance& allowance, int known_limit, member_phase phase) {
+                                 letter_allowance& allowance, int expected_limit, member_phase phase) {
   if (unfinished.how == handler_end::rejected && !has_dead_letters(policy)) return {policy_decision::reject};
   // Closing releases the record whatever the policy says, so a letter could be followed by another delivery.
   if (phase == member_phase::closed) return {policy_decision::defer};
@@ -105,7 +98,7 @@ share_judgement judge_unfinished(const unfinished_record& unfinished, const fail
       break;
   }
   if (!is_on(policy)) return {policy_decision::redeliver};
-  return ask_policy(unfinished, policy, allowance, known_limit);
+  return ask_policy(unfinished, policy, allowance, expected_limit);
 }
 
 record_action action_for(policy_decision verdict, delivery_stage stage, member_phase phase, bool has_letters) noexcept {

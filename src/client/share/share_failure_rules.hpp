@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides what happens to a record of a share group whose handler has not finished it, also on its last delivery.
-// share_attempt collects the facts, and carries the decision out. share_attempt::keep() also covers a consumer that
-// begins to close after the decision.
+// share_attempt collects the facts, and carries the decision out. It also saves a last delivery before a retry, and
+// covers a consumer that begins to close after the decision.
 #pragma once
 
 #include <cstdint>
@@ -57,8 +57,6 @@ struct unfinished_record {
   /// Starts at 1. Includes earlier deliveries.
   int attempt = 1;
   steady_time now{};
-  /// The broker archives it if this member loses its connection or dies.
-  bool is_last_delivery = false;
 };
 
 struct share_judgement {
@@ -74,9 +72,9 @@ struct share_judgement {
 }
 
 /// The first half of the decision. It changes only `allowance`, but may call the application's `classify`, so hold no
-/// lock. `known_limit` is delivery_limit::known().
+/// lock. `expected_limit` is delivery_limit::expected().
 [[nodiscard]] share_judgement judge_unfinished(const unfinished_record& unfinished, const failure_policy& policy,
-                                               letter_allowance& allowance, int known_limit, member_phase phase);
+                                               letter_allowance& allowance, int expected_limit, member_phase phase);
 
 /// The second half: reconciles the verdict with the group's delivery limit.
 [[nodiscard]] record_action action_for(policy_decision verdict, delivery_stage stage, member_phase phase,

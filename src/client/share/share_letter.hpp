@@ -32,6 +32,11 @@ struct letter_write {
   return state == letter_state::in_flight || state == letter_state::written;
 }
 
+/// The result of a write for somebody who cannot wait for it.
+[[nodiscard]] inline error unfinished_write() {
+  return error(client_errc::timed_out, "the write is still in flight").with_outcome(write_outcome::unknown);
+}
+
 /// Why a record gets a dead letter.
 struct letter_cause {
   /// The handler's exception, if any.

@@ -72,8 +72,9 @@ TEST_CASE("by default, a share record gets as many attempts as its group allows 
   letter_allowance allowance(policy);
   const record_view record;
   const letter_cause cause{std::make_exception_ptr(std::runtime_error("poison")), {}};
-  const auto verdict_at = [&, known = limit](int attempt) {
-    return judge_unfinished({record, handler_end::failed, cause, attempt}, policy, allowance, known,
+  const int expected = delivery_limit(limit).expected();
+  const auto verdict_at = [&](int attempt) {
+    return judge_unfinished({record, handler_end::failed, cause, attempt}, policy, allowance, expected,
                             member_phase::running)
         .verdict;
   };
