@@ -124,7 +124,7 @@ struct failure_policy {
   /// failure_action::wait. -1: no limit.
   ///
   /// A record takes its letter when it fails, so the records that are processed during its retries count for it, unless
-  /// new records then only fail. A share group's last delivery needs no allowance.
+  /// new records then only fail. On a share group's last delivery, a record that is retried gets its letter anyway.
   ///
   /// A record is known to be bad if its handler throws malformed_record, if a share group's handler rejects it, or if
   /// `classify` chooses dead_letter where handler_failure::usual is something else.

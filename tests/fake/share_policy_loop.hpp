@@ -33,6 +33,10 @@ struct policy_loop : job_queue {
     for (int used = 0; used < used_deliveries; ++used) REQUIRE(earlier.poll(30s).size() == 1);
     policy.backoff = 10ms;
   }
+  ~policy_loop() {
+    // Its last acknowledgements call stop(), which needs the member.
+    if (blocking) (void)blocking->close();
+  }
   void write_letters(letter_headers headers = letter_headers::kafka) {
     policy.dead_letters = dead_letters_to(writer, "failed", headers);
   }

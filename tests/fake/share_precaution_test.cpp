@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dead letter that saves a share record which is retried on its last delivery, where a crash would lose it.
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <string_view>
 #include <vector>
 
 #include "fake/share_policy_loop.hpp"
@@ -16,6 +19,7 @@ struct retried_job : policy_loop {
   explicit retried_job(int used_deliveries) : policy_loop(5, used_deliveries) {
     if (cause == retry_cause::attempts_left) policy.attempts = 20;
     if (cause == retry_cause::no_allowance) policy = {.attempts = 1, .letter_allowance = 0};
+    policy.backoff = 500ms;
     write_letters();
   }
   /// Runs until the job's fourth call has succeeded. Returns how many letters existed at each call.
@@ -55,13 +59,27 @@ TEST_CASE("a record that has a delivery left is retried without a letter") {
   CHECK(job.letters().empty());
 }
 
-TEST_CASE("the letter of a retried last delivery is written again after a failure, which on_error gets") {
+TEST_CASE("the letter of a retried last delivery is written again after a failure, which is logged") {
   retried_job job(4);
   const auto refuse = [](fake_request& request) { return request.fail(broker_errc::topic_authorization_failed); };
   job.cluster.control(api_key::produce, refuse, 1);
+  std::atomic<int> lines = 0;
+  job.log = [&](log_level, std::string_view text) {
+    if (text.find("could not be saved in the dead-letter topic failed") != std::string_view::npos) ++lines;
+  };
   CHECK(job.letters_at_calls() == letter_counts{0, 0, 1, 1});
+  CHECK_FALSE(job.close());
+  CHECK(lines == 1);
   REQUIRE(job.problems.size() == 3);
-  CHECK(job.problems[0] == broker_errc::topic_authorization_failed);
+  CHECK_THAT(job.problems[0].message(), Catch::Matchers::Contains("poison"));
+  CHECK(job.state().start_offset == 1);
+}
+
+TEST_CASE("a slow letter delays neither the retries of a last delivery nor the stop") {
+  retried_job job(4);
+  job.cluster.control(api_key::produce, [](fake_request& request) { return request.delay(20s); });
+  CHECK(job.letters_at_calls() == letter_counts{0, 0, 0, 0});
+  CHECK(steady_clock::now() - job.times.at(0) < 10s);
   CHECK(job.state().start_offset == 1);
 }
 
@@ -69,7 +87,11 @@ TEST_CASE("a last delivery that is given up after its retries gets no second let
   policy_loop job(5, 4);
   job.policy.attempts = 7;
   job.write_letters();
+  const std::chrono::milliseconds delay = GENERATE(0s, 3s);
+  job.cluster.control(api_key::produce, [delay](fake_request& request) { return request.delay(delay); });
   REQUIRE_FALSE(job.run(poison));
+  CHECK(job.problems.size() == 3);
+  CHECK(job.problems.back() == client_errc::handler_failed);
   CHECK(job.attempts == std::vector{5, 6, 7});
   CHECK(job.letters().size() == 1);
   CHECK(job.state().start_offset == 1);
