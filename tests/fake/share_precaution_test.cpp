@@ -5,9 +5,11 @@
 #include <cstdint>
 #include <functional>
 #include <string_view>
+#include <thread>
 #include <vector>
 
 #include "fake/share_policy_loop.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka::test {
 namespace {
@@ -19,7 +21,7 @@ struct retried_job : policy_loop {
   explicit retried_job(int used_deliveries) : policy_loop(5, used_deliveries) {
     if (cause == retry_cause::attempts_left) policy.attempts = 20;
     if (cause == retry_cause::no_allowance) policy = {.attempts = 1, .letter_allowance = 0};
-    policy.backoff = 500ms;
+    policy.backoff = policy.backoff_max = 500ms;
     write_letters();
   }
   /// Runs until the job's fourth call has succeeded. Returns how many letters existed at each call.
@@ -50,6 +52,43 @@ TEST_CASE("a record that fails on its last delivery has one letter before it is 
   CHECK(job.letters_at_calls(drop) == letter_counts{0, 1, 1, 1});
   REQUIRE(job.letters().size() == 1);
   CHECK_THAT(header_of(job.letters()[0], "__dlq.errors.message"), Catch::Matchers::Contains("poison"));
+}
+
+TEST_CASE("a kept record that the group delivers again is processed once, and has one letter") {
+  policy_loop job(10, 4);
+  job.hide_limit();
+  job.write_letters();
+  job.policy.backoff = job.policy.backoff_max = 3s;
+  job.stops_at_decision = false;
+  std::atomic<int> successes = 0;
+  const auto handle = [&](const acquired_record&) {
+    if (job.attempts.size() == 1) job.cluster.drop_connections(1);
+    if (job.attempts.size() <= 2) throw error(client_errc::timed_out);
+    ++successes;
+  };
+  job.start();
+  const std::jthread watch([&] {
+    (void)wait_until([&] { return successes > 1; }, 20s);
+    job.stop();
+  });
+  REQUIRE_FALSE(job.run(handle));
+  CHECK(job.attempts == std::vector{5, 6, 6});
+  CHECK(job.letters().size() == 1);
+  CHECK(job.state().start_offset == 1);
+}
+
+TEST_CASE("closing reports no loss for a record in its handler that already has its letter") {
+  policy_loop job(5, 4);
+  job.write_letters();
+  job.policy.backoff = job.policy.backoff_max = 500ms;
+  if (job.is_asynchronous) return;  // its close() cannot be awaited inside a handler
+  error closed = client_errc::invalid_state;
+  (void)job.run([&](const acquired_record&) {
+    if (job.attempts.size() == 2) std::jthread([&] { closed = job.close(); }).join();
+    throw error(client_errc::timed_out);
+  });
+  CHECK(closed == error());
+  CHECK(job.letters().size() == 1);
 }
 
 TEST_CASE("a record that has a delivery left is retried without a letter") {
