@@ -49,7 +49,13 @@ TEST_CASE("a record that fails on its last delivery has one letter before it is 
   const auto drop = [&] {
     if (loses_lock) job.cluster.drop_connections(1);
   };
+  std::atomic<int> lines = 0;
+  job.log = [&](log_level level, std::string_view text) {
+    if (level == log_level::error && text.ends_with("is saved in the dead-letter topic failed")) ++lines;
+  };
   CHECK(job.letters_at_calls(drop) == letter_counts{0, 1, 1, 1});
+  (void)job.close();
+  CHECK(lines == 1);
   REQUIRE(job.letters().size() == 1);
   CHECK_THAT(header_of(job.letters()[0], "__dlq.errors.message"), Catch::Matchers::Contains("poison"));
 }
