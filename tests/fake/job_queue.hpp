@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -14,7 +15,7 @@ namespace kafka::test {
 
 /// The topic `t` with one batch of jobs, and the share group `g` at its start.
 struct job_queue {
-  explicit job_queue(std::size_t jobs) {
+  explicit job_queue(std::size_t jobs, std::int32_t nodes = 1) : cluster({.nodes = nodes}) {
     cluster.create_topic("t");
     cluster.append("t", 0, std::vector(jobs, fake_record{.key = "k", .value = "v", .headers = {{"own", "header"}}}));
     REQUIRE_FALSE(manager.alter_share_group_offsets("g", {{{"t", 0}, 0}}).at(0).failure);

@@ -26,7 +26,7 @@ using std::chrono::steady_clock;
 
 /// One job, and a blocking or asynchronous member that is open until close().
 struct policy_loop : job_queue {
-  explicit policy_loop(int limit = 5, int used_deliveries = 0) : job_queue(1) {
+  explicit policy_loop(int limit = 5, int used_deliveries = 0, int nodes = 1) : job_queue(1, nodes) {
     cluster.create_topic("failed");
     set_limit(limit);
     share_consumer earlier = member();

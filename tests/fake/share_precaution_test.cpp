@@ -61,14 +61,19 @@ TEST_CASE("a record that fails on its last delivery has one letter before it is 
 }
 
 TEST_CASE("a kept record that the group delivers again is processed once, and has one letter") {
-  policy_loop job(10, 4);
-  job.hide_limit();
+  // A new leader knows only of released deliveries, so it makes the last one again.
+  const bool moves_leader = GENERATE(false, true);
+  policy_loop job(moves_leader ? 5 : 10, 4, 2);
+  if (!moves_leader) job.hide_limit();
+  const std::int32_t leader = job.cluster.leader("t", 0);
+  const std::int32_t other_node = leader == 1 ? 2 : 1;
   job.write_letters();
   job.policy.backoff = job.policy.backoff_max = 3s;
   job.stops_at_decision = false;
   std::atomic<int> successes = 0;
   const auto handle = [&](const acquired_record&) {
-    if (job.attempts.size() == 1) job.cluster.drop_connections(1);
+    if (job.attempts.size() == 1 && moves_leader) job.cluster.move_leader("t", 0, other_node);
+    if (job.attempts.size() == 1 && !moves_leader) job.cluster.drop_connections(leader);
     if (job.attempts.size() <= 2) throw error(client_errc::timed_out);
     ++successes;
   };
@@ -78,7 +83,8 @@ TEST_CASE("a kept record that the group delivers again is processed once, and ha
     job.stop();
   });
   REQUIRE_FALSE(job.run(handle));
-  CHECK(job.attempts == std::vector{5, 6, 6});
+  const int redelivery = moves_leader ? 5 : 6;
+  CHECK(job.attempts == std::vector{5, redelivery, redelivery});
   CHECK(job.letters().size() == 1);
   CHECK(job.state().start_offset == 1);
 }
@@ -87,12 +93,22 @@ TEST_CASE("closing reports no loss for a record in its handler that already has 
   policy_loop job(5, 4);
   job.write_letters();
   job.policy.backoff = job.policy.backoff_max = 500ms;
-  if (job.is_asynchronous) return;  // its close() cannot be awaited inside a handler
   error closed = client_errc::invalid_state;
-  (void)job.run([&](const acquired_record&) {
-    if (job.attempts.size() == 2) std::jthread([&] { closed = job.close(); }).join();
-    throw error(client_errc::timed_out);
-  });
+  std::jthread closer;
+  bool is_closing = false;
+  const auto handle = [&](const acquired_record&) {
+    if (job.attempts.size() == 1) throw error(client_errc::timed_out);
+    if (job.is_asynchronous) {
+      is_closing = true;
+      job.asynchronous->async_close(closed, [&](boost::system::error_code) { is_closing = false; });
+    } else {
+      closer = std::jthread([&] { closed = job.close(); });
+    }
+  };
+  (void)job.run(handle, /*awaits_token=*/true);
+  while (is_closing) job.context.run_one();
+  if (closer.joinable()) closer.join();
+  CHECK(job.attempts.size() == 2);
   CHECK(closed == error());
   CHECK(job.letters().size() == 1);
 }
